@@ -14,15 +14,21 @@ public static class CephCommand
 {
     /// <param name="templates">Renders Handlebars templates; null if the command line cannot contain one.</param>
     public static Task<int> RunAsync(string[] args, TemplateRenderer? templates, CancellationToken cancellationToken) =>
-        RunAsync(args, templates, isAtPrompt: false, cancellationToken);
+        ParseAndRunAsync(args, parsed => parsed with { Templates = templates }, cancellationToken);
 
-    /// <param name="isAtPrompt">The process continues after the command, so its connection must be closed.</param>
-    public static async Task<int> RunAsync(string[] args, TemplateRenderer? templates, bool isAtPrompt, CancellationToken cancellationToken)
+    /// <summary>The process continues after this command, so it closes its connection.</summary>
+    /// <param name="input">What was typed for <c>-i -</c>; null to read standard input.</param>
+    public static Task<int> RunAtPromptAsync(
+        string[] args, byte[]? input, TemplateRenderer templates, CancellationToken cancellationToken) =>
+        ParseAndRunAsync(args, parsed => parsed with { Templates = templates, IsAtPrompt = true, TypedInput = input }, cancellationToken);
+
+    private static async Task<int> ParseAndRunAsync(
+        string[] args, Func<CephArguments, CephArguments> complete, CancellationToken cancellationToken)
     {
         try
         {
             var arguments = CephArguments.Parse(args, Environment.GetEnvironmentVariable(CephCommandLine.Variable));
-            return await ReplyAsync(arguments with { Templates = templates, IsAtPrompt = isAtPrompt }, cancellationToken);
+            return await ReplyAsync(complete(arguments), cancellationToken);
         }
         catch (IOException error)
         {
@@ -121,8 +127,16 @@ public static class CephCommand
             await Console.Error.WriteLineAsync($"Submitting command: {command.ToJsonString()}");
         }
 
-        var input = await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
+        var input = arguments.TypedInput ?? await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
         var printer = new ReplyPrinter(format, arguments);
+        if (LogFollower.IsRequested(command) && !Console.IsOutputRedirected && !Console.IsInputRedirected)
+        {
+            // Only for a person: a script gets one reply from a socket, and must not begin to wait forever.
+            var failure = await LogFollower.RunAsync(
+                command, () => connection.SendAsync(command, input, cancellationToken), printer.PrintAsync, cancellationToken);
+            return await printer.PrintAsync(failure, cancellationToken);
+        }
+
         return binding.Entry is { Declaration.Poll: true }
             ? await PollAsync(connection, command, input, arguments.Period, printer, cancellationToken)
             : await printer.PrintAsync(await connection.SendAsync(command, input, cancellationToken), cancellationToken);

@@ -33,7 +33,7 @@ internal sealed class ClusterConnection : ICommandEndpoint
         var file = path.StartsWith(directory.FullPath, StringComparison.Ordinal) ? Path.Combine(shown, Path.GetFileName(path)) : path;
         var start = shown == ClusterDirectory.DefaultName
             ? "start one with 'mgrp dev'"
-            : $"start one with 'mgrp dev --dir {ShellWords.Quote(shown)}'";
+            : $"start one with 'mgrp dev --dir {ShellWords.Quote(shown)}', or give 'mgrp sidecar' that directory";
         if (!directory.IsReadable())
         {
             throw new CommandLineException($"the cluster in {shown} belongs to another user; run mgrp as that user", ExitCode.Failure);
@@ -41,7 +41,8 @@ internal sealed class ClusterConnection : ICommandEndpoint
 
         if (directory.IsSidecar)
         {
-            var stopped = $"the sidecar in {shown} is not running; start it with 'mgrp sidecar --dir {ShellWords.Quote(shown)}'";
+            var stopped = $"the sidecar in {shown} is not running; "
+                + $"start it with 'mgrp sidecar --dir {ShellWords.Quote(shown)}' and the options that it had before";
             return File.Exists(path) ? new ClusterConnection(path, stopped) : throw new CommandLineException(stopped, ExitCode.Failure);
         }
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
+from types import CodeType, FunctionType
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -12,6 +13,7 @@ if TYPE_CHECKING:
 RULE = "lost_commands"
 
 _MAX_MESSAGES = 20
+_DECORATORS = {"CLICommand", "CLIReadCommand", "CLIWriteCommand"}
 _SDK = os.path.dirname(__file__) + os.sep
 
 
@@ -21,12 +23,14 @@ class LostCommands:
     def __init__(self, plugin_path: str):
         self._folder = plugin_path + os.sep
         self._decorators: list[tuple[Any, str]] = []
+        self._callers: set[object] = set()
 
     def add(self, decorator: Any) -> None:
         """Called by a decorator's constructor. Those of libraries and other modules are ignored."""
         frame = sys._getframe()
         while frame.f_back is not None and frame.f_code.co_filename.startswith(_SDK):
             frame = frame.f_back
+        self._callers.add(frame.f_code)
         file = frame.f_code.co_filename
         if file.startswith(self._folder):
             self._decorators.append((decorator, "%s:%d" % (file[len(self._folder):], frame.f_lineno)))
@@ -34,7 +38,7 @@ class LostCommands:
     def find(self, cls: Any, module: object, commands: list[dict[str, Any]]) -> list[str]:
         """`module` is the instance of `cls`, or None. `commands` are the declarations that the host gets."""
         declared = {_prefix(command["cmd"]) for command in commands}
-        messages = [*self._undeclared(cls, declared), *self._replaced(), *_unread_lists(cls, module, declared)]
+        messages = [*self._undeclared(cls, declared), *self._replaced(), *self._nested(cls), *_unread_lists(cls, module, declared)]
         return list(dict.fromkeys(messages))[:_MAX_MESSAGES]
 
     def _undeclared(self, cls: Any, declared: set[str]) -> Iterator[str]:
@@ -45,6 +49,16 @@ class LostCommands:
             elif _prefix(decorator.prefix) not in declared:
                 yield "%s: the command '%s' is lost, because %s" % (place, decorator.prefix, _cause(cls, decorator))
 
+    def _nested(self, cls: Any) -> Iterator[str]:
+        """A command that is indented too far is part of the method above it, so its decorator has not run."""
+        for method in vars(cls).values():
+            code = getattr(getattr(method, "__wrapped__", method), "__code__", None) if isinstance(method, FunctionType) else None
+            if code is None or code in self._callers or not code.co_filename.startswith(self._folder):
+                continue
+            for line, name in _inner_commands(code) if _DECORATORS.intersection(code.co_names) else ():
+                place = "%s:%d" % (code.co_filename[len(self._folder):], line)
+                yield "%s: %s is not a command, because it is inside %s; indent it less" % (place, name, code.co_name)
+
     def _replaced(self) -> Iterator[str]:
         earlier: dict[str, tuple[Any, str]] = {}
         for decorator, place in self._decorators:
@@ -54,6 +68,22 @@ class LostCommands:
             if first_place != place and not _overrides(decorator.func, function):
                 yield "%s: the command '%s' replaces the one at %s; give each its own prefix" % (place, decorator.prefix, first_place)
             earlier[decorator.prefix] = decorator.func, place
+
+
+def _inner_commands(code: CodeType) -> Iterator[tuple[int, str]]:
+    """Reads the source, because the compiler drops a function that follows a `return`."""
+    import ast
+    import inspect
+
+    try:
+        tree = ast.parse("if True:\n" + inspect.getsource(code))  # A method is indented.
+    except (OSError, SyntaxError):
+        return
+    for node in ast.walk(tree):
+        if isinstance(node, ast.FunctionDef) and node.name != code.co_name:
+            for decorator in node.decorator_list:
+                if any(name in ast.unparse(decorator) for name in _DECORATORS):
+                    yield code.co_firstlineno + decorator.lineno - 2, node.name
 
 
 def _prefix(signature: str) -> str:

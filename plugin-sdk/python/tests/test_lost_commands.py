@@ -60,5 +60,17 @@ class LostCommands(unittest.TestCase):
         for message, pattern in zip(messages, expected):
             self.assertRegex(message, pattern)
 
+    def test_a_command_that_is_indented_into_a_method_is_reported(self) -> None:
+        source = """from mgr_module import CLIReadCommand, MgrModule
+class Module(MgrModule):
+    @CLIReadCommand("one")
+    def one(self):
+        return 0, "", ""
+        @CLIReadCommand("two")
+        def two(self):
+            return 0, "", ""
+"""
+        self.assertEqual(["module.py:6: two is not a command, because it is inside one; indent it less"], self.load(source))
+
     def test_an_override_and_unrelated_data_are_not_reported(self) -> None:
         self.assertEqual([], self.load(OVERRIDE))

@@ -8,10 +8,11 @@ using MgrPlatform.Commands.AdminSocket;
 namespace MgrPlatform.CephTool.Advice;
 
 /// <summary>Finds out why a command is in no table: its module has not loaded, or it was sent to the wrong program.</summary>
-/// <param name="table">The commands of the monitors or the socket, which lack this one.</param>
+/// <param name="table">The commands of the monitors or the socket.</param>
 internal sealed class CommandAdvisor(CephArguments arguments, CommandTable table)
 {
     private const string Explain = "module explain";
+    private const string Enable = "mgr module enable";
     private const string NewSidecar = "mgrp-sidecar";
 
     /// <summary>Short, because most unknown commands are typos, and the manager may be down.</summary>
@@ -20,6 +21,27 @@ internal sealed class CommandAdvisor(CephArguments arguments, CommandTable table
     private IReadOnlyList<string> Words => arguments.Words;
 
     private bool HasModuleHost => table.Find("module ls") is not null;
+
+    private string? EnabledModule => Words is ["mgr", "module", "enable", var name, ..] ? name : null;
+
+    /// <summary>Whether a command that the monitors list has failed because the manager lacks it, or lacks the module to enable.</summary>
+    public static bool MayExplain(CommandEntry entry, CommandResult reply) => entry.Prefix == Enable
+        ? reply.Code == -Errno.NotFound
+        : reply.Code == -Errno.Invalid && reply.Status.StartsWith(CephPhrases.NoHandler(entry.Prefix), StringComparison.Ordinal);
+
+    public async Task<CommandAdvice> ForFailureAsync(ICluster cluster, CancellationToken cancellationToken)
+    {
+        if (EnabledModule is { } module)
+        {
+            return await TryAsync(limit => FindInSidecarsAsync(cluster, limit), cancellationToken)
+                ?? (!HasModuleHost && ProgramCommands.Advisers.Contains(module) ? NeedsHost(module, Enable) : CommandAdvice.None);
+        }
+
+        // After a failover, the monitors still list the commands of the previous manager for a moment.
+        var stale = new CommandAdvisor(arguments, CommandTable.Empty);
+        var advice = table.Find(Explain) is null ? null : await TryAsync(limit => stale.AskManagerAsync(cluster, limit), cancellationToken);
+        return advice ?? CommandAdvice.None;
+    }
 
     public async Task<CommandAdvice> ForClusterAsync(ICluster cluster, CancellationToken cancellationToken)
     {
@@ -126,15 +148,22 @@ internal sealed class CommandAdvisor(CephArguments arguments, CommandTable table
             return null;
         }
 
-        // An adviser may be disabled there, and needs no sidecar.
-        var isEnabled = fields["modules"] is JsonArray names && names.Any(name => $"{name}" == Words[0]);
-        if (ProgramCommands.Advisers.Contains(Words[0]) && !isEnabled)
+        var line = Line(["ceph", "--dir", directory], command.Prefix);
+        if (EnabledModule is { } module)
         {
-            return null;
+            var info = await socket.SendAsync(new JsonObject { ["prefix"] = "module info", ["module"] = module }, default, limit);
+            return info.IsSuccess ? Certain($"A sidecar on this host has the module '{module}':", line) : null;
         }
 
-        var line = Line(["ceph", "--dir", directory], command.Prefix);
-        return Certain($"The cluster's manager does not have '{command.Prefix}', but a sidecar on this host does:", line);
+        var isDisabled = ProgramCommands.Advisers.Contains(Words[0])
+            && fields["modules"] is JsonArray names && names.All(name => $"{name}" != Words[0]);
+        var found = $"The cluster's manager does not have '{command.Prefix}', but a sidecar on this host does:";
+        if (!isDisabled)
+        {
+            return Certain(found, line);
+        }
+
+        return ProgramCommands.KeepsState(Words) ? Certain(found, EnableLine(directory), line) : null;
     }
 
     private CommandAdvice? ForSubcommand()
@@ -153,42 +182,47 @@ internal sealed class CommandAdvisor(CephArguments arguments, CommandTable table
 
     private CommandAdvice? ForCephMgr()
     {
-        string[] cluster = [.. arguments.ClusterOptions()];
-        if (ProgramCommands.Advisers.Contains(Words[0]) && table.BeginningWith([Words[0]]).IsEmpty)
+        string[] run = ["run", .. arguments.ClusterOptions()];
+        var first = Words[0];
+        if (ProgramCommands.Advisers.Contains(first) && table.BeginningWith([first]).IsEmpty)
         {
-            var line = Line(["run", .. cluster], Words[0]);
-            return Certain($"The cluster's manager does not have mgrp's module '{Words[0]}'. This runs it next to that manager:", line);
+            return ProgramCommands.KeepsState(Words)
+                ? NeedsHost($"{first} {Words[1]}", first)
+                : Certain($"The cluster's manager lacks mgrp's module '{first}'. This runs it next to that manager:", Line(run, first));
         }
 
-        if (HasModuleHost || CommandCatalog.ModuleHost.Table.FindLongestPrefix(Words) is not { } command)
+        if (HasModuleHost || CommandCatalog.ModuleHost.Table.FindLongestPrefix(Words) is not { Prefix: var prefix })
         {
             return null;
         }
 
-        List<string> lines =
-        [
-            $"'{command.Prefix}' needs an mgrp manager, and this cluster has none.",
-            "A sidecar runs modules next to ceph-mgr. Start one, and send it the command from a second terminal:",
-            $"  {ShellWords.Join(["mgrp", "sidecar", .. cluster, "--dir", NewSidecar])}",
-            Line(["ceph", "--dir", NewSidecar], command.Prefix),
-        ];
-        if (command.Prefix == "module install" && arguments.InputFile is { } package and not "-")
+        var advice = NeedsHost(prefix, prefix);
+        return prefix switch
         {
-            lines.Add("Or run one command of the package without installing it:");
-            lines.Add($"  {ShellWords.Join(["mgrp", "run", .. cluster, "--module", package, "COMMAND"])}");
-        }
-        else if (command.Prefix == "module ls")
-        {
-            lines.Add("'mgr module ls' lists the modules of ceph-mgr.");
-        }
-
-        return Certain([.. lines]);
+            "module install" when arguments.InputFile is { } package and not "-" => Certain(
+                advice.Text,
+                "Or run one command of the package without installing it:",
+                $"  mgrp {ShellWords.Join([.. run, "--module", package, "COMMAND"])}"),
+            "module ls" => Certain(advice.Text, "'mgr module ls' lists the modules of ceph-mgr."),
+            _ => advice,
+        };
     }
+
+    private CommandAdvice NeedsHost(string subject, string prefix) => Certain(
+    [
+        $"'{subject}' needs an mgrp manager, and this cluster has none.",
+        "A sidecar runs modules next to ceph-mgr. Start one, and send it the command from a second terminal:",
+        $"  mgrp {ShellWords.Join(["sidecar", .. arguments.ClusterOptions(), "--dir", NewSidecar])}",
+        .. ProgramCommands.Advisers.Contains(Words[0]) ? [EnableLine(NewSidecar)] : Array.Empty<string>(),
+        Line(["ceph", "--dir", NewSidecar], prefix),
+    ]);
+
+    private string EnableLine(string sidecar) => $"  mgrp ceph --dir {ShellWords.Quote(sidecar)} {Enable} {Words[0]}";
 
     /// <summary>The typed command for another program. Arguments that may be secret are left out, because scripts log errors.</summary>
     private string Line(string[] program, string prefix)
     {
-        var isOfMgrp = Words[0] == "module" || ProgramCommands.Advisers.Contains(Words[0]);
+        var isOfMgrp = Words[0] is "module" or "mgr" || ProgramCommands.Advisers.Contains(Words[0]);
         var isPublic = isOfMgrp && !Words.Any(static word => word.Contains("://", StringComparison.Ordinal));
         var typed = ShellWords.Join(Words);
         var input = arguments.InputFile is { } file ? $" -i {ShellWords.Quote(file)}" : "";

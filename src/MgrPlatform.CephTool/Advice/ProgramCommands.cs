@@ -9,8 +9,13 @@ public static class ProgramCommands
     public static IReadOnlyList<string> Subcommands { get; } =
     [
         "guard", "run", "snapshot", "dev", "sidecar", "completion", "module new", "module check", "module dev", "module test-cluster",
-        "module sdk", "module pack", "module sign", "module show", "module index",
+        "module sdk", "module pack", "module sign", "module show", "module index", "module apply",
     ];
+
+    /// <summary>Whether an adviser's command needs its jobs or stored data, which <c>mgrp run</c> does not keep.</summary>
+    internal static bool KeepsState(IReadOnlyList<string> words) =>
+        words is ["checkup", "mute" or "mutes" or "unmute", ..] or ["rebalance", not ("plan" or "usage"), ..]
+        && !words.Any(static word => word is "--dry-run" or "--commands");
 
     /// <returns>The subcommand with which the words begin, or null.</returns>
     internal static string? FindSubcommand(IReadOnlyList<string> words) =>

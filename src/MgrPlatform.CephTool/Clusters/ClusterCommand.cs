@@ -55,7 +55,7 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
     private async Task<int> CommandAsync(CancellationToken cancellationToken)
     {
         var format = ReplyFormat.Parse(arguments.Format, arguments.Templates);
-        var input = await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
+        var input = arguments.TypedInput ?? await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
         await using var file = OutputFile.Open(arguments);
         var printer = new CephCliPrinter(format, file, stdout, stderr, !Console.IsOutputRedirected) { IsPiped = arguments.IsPiped };
         var words = TargetedCommand.Find(arguments.Words);

@@ -66,12 +66,22 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
             binding = ArgumentBinder.Bind(table, typed);
         }
 
-        return binding switch
+        var isForCluster = target == new CommandTarget("mon", "");
+        if (binding is not { Command: { } command, Entry: { } entry })
         {
-            { Command: { } command, Entry: { } entry } => await SendAsync(target, command, entry, cancellationToken),
-            { Entry: null } when target == new CommandTarget("mon", "") => await HandleUnknownAsync(table, typed, cancellationToken),
-            _ => Refuse(table, typed, isUnknown: binding.Entry is null, CommandAdvice.None),
-        };
+            return binding.Entry is null && isForCluster
+                ? await HandleUnknownAsync(table, typed, cancellationToken)
+                : Refuse(table, typed, isUnknown: binding.Entry is null, CommandAdvice.None);
+        }
+
+        var reply = await SendAsync(target, command, entry, cancellationToken);
+        if (!isForCluster || !CommandAdvisor.MayExplain(entry, reply))
+        {
+            return reply;
+        }
+
+        var advisor = new CommandAdvisor(Arguments, CommandDescriptions.FromJson(descriptions.RootElement).Table);
+        return reply with { Status = (await advisor.ForFailureAsync(cluster, cancellationToken)).After(reply.Status) };
     }
 
     /// <summary>Fetches a daemon's command descriptions, for help and completion.</summary>
@@ -138,9 +148,12 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
             OutputTerminal.Describe(command, entry);
         }
 
-        return entry.Declaration.Poll ? PollAsync(target, command, cancellationToken)
-            : entry.Prefix == "module logs" && command["follow"]?.GetValue<bool>() == true ? FollowAsync(target, command, cancellationToken)
-            : SendAsync(target, command, cancellationToken);
+        if (LogFollower.IsRequested(command))
+        {
+            return LogFollower.RunAsync(command, () => SendAsync(target, command, cancellationToken), PrintAsync, cancellationToken);
+        }
+
+        return entry.Declaration.Poll ? PollAsync(target, command, cancellationToken) : SendAsync(target, command, cancellationToken);
     }
 
     private async Task<CommandResult> SendAsync(CommandTarget target, JsonObject command, CancellationToken cancellationToken)
@@ -156,29 +169,6 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
         }
 
         return await cluster.SendAsync(target, command, input, cancellationToken);
-    }
-
-    private async Task<CommandResult> FollowAsync(CommandTarget target, JsonObject command, CancellationToken cancellationToken)
-    {
-        const int MaxLogLines = 500;
-        command["after"] = 0;
-        while (true)
-        {
-            var result = await SendAsync(target, command, cancellationToken);
-            if (!result.IsSuccess)
-            {
-                return result;
-            }
-
-            var news = JsonNode.Parse(result.Output.Span)!;
-            if (news["lines"]!.AsArray() is { Count: > 0 } lines)
-            {
-                await PrintAsync(CommandResult.Success(string.Join('\n', lines)), cancellationToken);
-            }
-
-            (command["after"], command["lines"]) = (news["next"]!.GetValue<long>(), MaxLogLines);
-            await Task.Delay(TimeSpan.FromMilliseconds(300), cancellationToken);
-        }
     }
 
     private async Task<CommandResult> PollAsync(CommandTarget target, JsonObject command, CancellationToken cancellationToken)

@@ -76,6 +76,9 @@ public sealed record CephArguments
     /// <summary>Whether the command was typed at the prompt of a dev cluster, whose process outlives it.</summary>
     internal bool IsAtPrompt { get; init; }
 
+    /// <summary>The input for <c>-i -</c>, if the prompt has read it.</summary>
+    internal byte[]? TypedInput { get; init; }
+
     internal TrailingOptions Trailing { get; private init; } = TrailingOptions.None;
 
     private IReadOnlyList<CommandLineArgument> Given { get; init; } = [];

@@ -39,6 +39,11 @@ internal sealed class ModulesFile(string path, List<ApplyException> problems)
             throw new ApplyException(0, $"'{path}' is not a file; name a YAML or JSON file");
         }
 
+        if (Path.GetExtension(path) == ".mgrp")
+        {
+            throw new ApplyException(0, $"'{path}' is a package; name it as the 'file' of a module in a YAML or JSON file");
+        }
+
         // The reader follows a byte order mark, and replaces invalid bytes with U+FFFD.
         using var reader = new StreamReader(path == "-" ? Console.OpenStandardInput() : File.OpenRead(path), Encoding.UTF8);
         var buffer = new char[MaxLength + 1];
@@ -98,7 +103,7 @@ internal sealed class ModulesFile(string path, List<ApplyException> problems)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            Report(file, $"cannot be read: {error.Message}");
+            Report(file, $"cannot be read: {error.Message} It must be a package from 'mgrp module pack'.");
             return wanted;
         }
     }

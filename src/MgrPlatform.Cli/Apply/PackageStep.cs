@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Apply;
 
@@ -56,6 +57,11 @@ internal sealed partial record PackageStep(JsonObject Command, byte[] Input, str
         if ($"{preview["sha256"]}" == sha256)
         {
             return isFinal ? null : new(command, input, $"finish the upgrade to {version}", []);
+        }
+
+        if (package is not null && PackageVersion.IsOlder($"{preview["version"]}", than: version!))
+        {
+            action = $"downgrade from {version} to";
         }
 
         return new PackageStep(command, input, $"{action} {preview["version"]}", Review(wanted, preview, grants));

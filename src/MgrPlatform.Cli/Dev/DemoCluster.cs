@@ -15,6 +15,8 @@ internal sealed class DemoCluster(string directory, DevTerminal terminal)
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private static readonly TimeSpan ListSdksTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ScanTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly List<string> _samples = [];
     private bool _hasDotNetSdk;
@@ -84,12 +86,20 @@ internal sealed class DemoCluster(string directory, DevTerminal terminal)
         EnableAsync(admin, RootHelp.ModuleCommands.Concat(_samples), cancellationToken);
 
     /// <summary>Runs last, because a starting manager waits for every module that it finds, and the first build is slow.</summary>
-    public async Task AddCSharpModuleAsync(DevAdmin admin, CancellationToken cancellationToken)
+    public async Task AddCSharpModuleAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
         if (_hasDotNetSdk)
         {
             AddSample(CSharpModule, "csharp");
-            await EnableAsync(admin, [CSharpModule], cancellationToken);
+
+            // Otherwise it is reported as missing until the manager's next scan.
+            var waiting = Stopwatch.StartNew();
+            while (waiting.Elapsed < ScanTimeout && cluster.Managers.Modules.All(static module => module.Name != CSharpModule))
+            {
+                await Task.Delay(PollInterval, cancellationToken);
+            }
+
+            await EnableAsync(cluster.Admin, [CSharpModule], cancellationToken);
         }
     }
 

@@ -35,18 +35,18 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         new PromptLoop(terminal, new PromptCompletion(cluster).CandidatesAsync, RunUnlessStuckAsync).RunAsync(cancellationToken);
 
     /// <summary>A client waits for stopped monitors, but only the next line at this prompt could start them.</summary>
-    private async Task<int> RunUnlessStuckAsync(string[] words, CancellationToken cancellationToken)
+    private async Task<int> RunUnlessStuckAsync(string[] words, byte[]? input, CancellationToken cancellationToken)
     {
         var stopped = cluster.Monitors.Names.Where(name => !cluster.Monitors.IsRunning(name)).ToList();
         var needsNoMonitors = words is ["stop", _] || (words is ["start", var daemon] && cluster.Monitors.Names.Contains(daemon));
         if (stopped.Count * 2 < cluster.Monitors.Names.Count || needsNoMonitors)
         {
-            return await RunPromptCommandAsync(words, cancellationToken);
+            return await RunPromptCommandAsync(words, input, cancellationToken);
         }
 
         // It is still tried: not every command needs a quorum, and a monitor may run in another process.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var command = RunPromptCommandAsync(words, limit.Token);
+        var command = RunPromptCommandAsync(words, input, limit.Token);
         while (await Task.WhenAny(command, Task.Delay(QuorumCheckInterval, cancellationToken)) != command)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -61,7 +61,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         return await command;
     }
 
-    private async Task<int> RunPromptCommandAsync(string[] words, CancellationToken cancellationToken)
+    private async Task<int> RunPromptCommandAsync(string[] words, byte[]? input, CancellationToken cancellationToken)
     {
         if (words is ["help", var topic, ..] && !IsOfModule("help"))
         {
@@ -81,7 +81,9 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
             }
 
             string[] arguments = ["--dir", cluster.Directory.FullPath, .. words];
-            return await CephCommand.RunAsync(arguments, TemplateReply.Render, isAtPrompt: true, cancellationToken);
+            var command = CephCommand.RunAtPromptAsync(arguments, input, TemplateReply.Render, cancellationToken);
+            await ReportStoppedManagersAsync(command);
+            return await command;
         }
 
         if (words is ["help"] or ["document", _])
@@ -94,6 +96,17 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         }
 
         return ExitCode.Success;
+    }
+
+    /// <summary>The command keeps waiting, because a manager may be started in another process.</summary>
+    private async Task ReportStoppedManagersAsync(Task command)
+    {
+        var managers = cluster.Managers;
+        if (!managers.Names.Any(managers.IsRunning) && await Task.WhenAny(command, Task.Delay(QuorumCheckInterval)) != command)
+        {
+            var remedy = $"press Ctrl-C, and type 'start {managers.Names[0]}'";
+            terminal.Print(LogLevel.Warning, $"this command may need a manager, and all are stopped; {remedy}");
+        }
     }
 
     // Any module's commands take precedence, except over those that stop and start daemons.

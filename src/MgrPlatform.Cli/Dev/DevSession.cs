@@ -40,7 +40,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal, DemoC
             await DevRest.ReportAsync(cluster, terminal, cancellationToken);
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
-            await (demo?.AddCSharpModuleAsync(cluster.Admin, cancellationToken) ?? Task.CompletedTask);
+            await (demo?.AddCSharpModuleAsync(cluster, cancellationToken) ?? Task.CompletedTask);
             profile?.Keep();
             isUp = true;
             ReportReady(files, cluster);

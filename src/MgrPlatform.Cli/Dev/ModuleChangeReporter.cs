@@ -35,6 +35,9 @@ internal sealed class ModuleChangeReporter
         }
 
         var isOtherCode = before.State == ModuleState.Running && status.State == ModuleState.Running && status.ReloadProblem.Length == 0;
-        return isOtherCode ? ModuleLine.Of(status) with { State = "reloaded" } : ModuleLine.Of(status);
+
+        // The command that has caused the reload prints the whole note.
+        var source = status.Situation is { Source.IsPackage: true, SourceNote.Length: > 0 } ? $"from the package {status.Version}" : "";
+        return isOtherCode ? ModuleLine.Of(status) with { State = "reloaded", Reason = source } : ModuleLine.Of(status);
     }
 }

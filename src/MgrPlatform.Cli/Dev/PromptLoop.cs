@@ -6,11 +6,11 @@ namespace MgrPlatform.Cli.Dev;
 
 /// <summary>Reads lines and runs their commands, as a shell does.</summary>
 /// <param name="complete">Returns the candidates for the last of the words, which may be empty.</param>
-/// <param name="run">Returns a command's exit code. Its token is cancelled when the user abandons it.</param>
+/// <param name="run">Runs a command with its typed input, and returns the exit code. Ctrl-C cancels its token.</param>
 internal sealed class PromptLoop(
     DevTerminal terminal,
     Func<string[], CancellationToken, Task<IEnumerable<string>>> complete,
-    Func<string[], CancellationToken, Task<int>> run)
+    Func<string[], byte[]?, CancellationToken, Task<int>> run)
 {
     /// <summary>Runs until it is cancelled or reads <c>exit</c>, even if the input ends first.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -33,6 +33,13 @@ internal sealed class PromptLoop(
         var skipsLine = false;
         while (await reader.ReadLineAsync(cancellationToken) is { } line)
         {
+            // A pasted command can be wrapped with backslashes.
+            while (reader.IsEditing && TypedLine.IsWrapped(line))
+            {
+                var rest = await reader.ReadLineAsync(cancellationToken);
+                line = reader.WasInterrupted || rest == PromptReader.Exit ? "" : line[..^1] + rest;
+            }
+
             if (line.Trim() is PromptReader.Exit or "quit")
             {
                 return;
@@ -55,7 +62,7 @@ internal sealed class PromptLoop(
     {
         try
         {
-            foreach (var words in TypedLine.Commands(line))
+            foreach (var words in TypedLine.Commands(line, isFromPerson: reader.IsEditing))
             {
                 if (await RunCommandAsync(reader, words, cancellationToken) is not ExitCode.Success and var code)
                 {
@@ -76,18 +83,22 @@ internal sealed class PromptLoop(
     {
         if (!reader.IsEditing)
         {
-            return await run(words, cancellationToken);
+            return await run(words, null, cancellationToken);
         }
 
+        byte[]? input = null;
         if (TypedLine.ReadsInput(words))
         {
-            terminal.Print("Type the input, and end it with Ctrl-D."); // The command reads the keys itself.
-            return await run(words, cancellationToken);
+            input = reader.ReadInput();
+            if (input is null)
+            {
+                return ExitCode.Interrupted;
+            }
         }
 
         using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var token = abandon.Token;
-        var command = Task.Run(() => run(words, token), token);
+        var command = Task.Run(() => run(words, input, token), token);
         if (await reader.WaitUnlessInterruptedAsync(command, cancellationToken))
         {
             return await command;

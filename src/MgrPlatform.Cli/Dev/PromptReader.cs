@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text;
 using MgrPlatform.CephTool.Replies;
 using MgrPlatform.Linux;
 
@@ -78,6 +79,41 @@ internal sealed class PromptReader(
         }
     }
 
+    /// <summary>Reads the text for <c>-i -</c>. It may be a secret, so it stays out of the history.</summary>
+    /// <returns>Null after Ctrl-C.</returns>
+    public byte[]? ReadInput()
+    {
+        terminal.Print("Type the input. Ctrl-D sends it, and Ctrl-C cancels the command.");
+        var text = new StringBuilder();
+        var editor = new LineEditor();
+        while (true)
+        {
+            var key = ShowAndRead("", editor);
+            var isEnd = key is { Key: ConsoleKey.D, Modifiers: ConsoleModifiers.Control };
+            if (!isEnd && key.Key != ConsoleKey.Enter && !TerminalKeys.IsInterrupt(key))
+            {
+                editor.Press(key);
+                continue;
+            }
+
+            terminal.HideInput();
+            terminal.Print(editor.Text);
+            text.Append(editor.Submit());
+            if (isEnd)
+            {
+                return Encoding.UTF8.GetBytes(text.ToString());
+            }
+
+            if (TerminalKeys.IsInterrupt(key))
+            {
+                NoteInterrupt();
+                return null;
+            }
+
+            text.Append('\n');
+        }
+    }
+
     /// <summary>Handles <c>fg</c> and <c>bg</c> after Ctrl-Z, until the result is disposed.</summary>
     public IDisposable FollowJobControl() => PosixSignalRegistration.Create(PosixSignal.SIGCONT, signal =>
     {
@@ -108,9 +144,7 @@ internal sealed class PromptReader(
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var (before, after) = _editor.View(Math.Max(1, TerminalSize.Columns - Prompt.Length - 1));
-            terminal.ShowInput(Prompt + before, after);
-            switch (keys.Read())
+            switch (ShowAndRead(Prompt, _editor))
             {
                 case { Key: ConsoleKey.Enter }:
                     return Echo(_editor.Submit());
@@ -126,6 +160,13 @@ internal sealed class PromptReader(
                     break;
             }
         }
+    }
+
+    private ConsoleKeyInfo ShowAndRead(string prompt, LineEditor editor)
+    {
+        var (before, after) = editor.View(Math.Max(1, TerminalSize.Columns - prompt.Length - 1));
+        terminal.ShowInput(prompt + before, after);
+        return keys.Read();
     }
 
     private string Interrupt(bool isRepeated)

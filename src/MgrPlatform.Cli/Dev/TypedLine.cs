@@ -11,9 +11,15 @@ internal static class TypedLine
     public static string[] Words(string line) => WithoutProgram([.. Split(line).Select(static word => word.Value)]);
 
     /// <summary>The commands of a pasted fix, which joins them with <c>&amp;&amp;</c> and can end with a comment.</summary>
+    /// <param name="isFromPerson">A person expects a shell's syntax. In a script's line, most of that syntax is plain text.</param>
     /// <exception cref="CommandLineException">The line has a pipe, or a quote is not closed.</exception>
-    public static List<string[]> Commands(string line)
+    public static List<string[]> Commands(string line, bool isFromPerson = false)
     {
+        if (line.TrimStart().StartsWith('#'))
+        {
+            return [];
+        }
+
         List<List<string>> commands = [[]];
         foreach (var (value, typed) in Split(line))
         {
@@ -24,6 +30,11 @@ internal static class TypedLine
                 case "&&":
                     commands.Add([]);
                     break;
+                case "&" or ['>' or '<', ..] or ['2', '>', ..] or [.., ';'] when isFromPerson && typed == value:
+                    throw new CommandLineException($"the prompt has no '>', '<', ';' or '&'; use -o, -i or '&&', or quote '{typed}'");
+                case ['~', '/', ..] when isFromPerson:
+                    commands[^1].Add(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) + value[1..]);
+                    break;
                 default:
                     commands[^1].Add(value);
                     break;
@@ -32,6 +43,9 @@ internal static class TypedLine
 
         return [.. commands.Select(static words => WithoutProgram([.. words])).Where(static words => words.Length > 0)];
     }
+
+    /// <summary>Whether the line ends with a backslash that is not itself escaped.</summary>
+    public static bool IsWrapped(string line) => int.IsOddInteger(line.Length - line.TrimEnd('\\').Length);
 
     /// <summary>Whether the line ends with <c>&amp;&amp;</c>, so that the next line depends on it.</summary>
     public static bool Continues(string line)

@@ -83,7 +83,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
             var prompt = new PromptLoop(
                 terminal,
                 (words, token) => CephCompletion.CandidatesAsync([.. target, .. words], token),
-                (words, token) => CephCommand.RunAsync([.. target, .. words], TemplateReply.Render, isAtPrompt: true, token));
+                (words, input, token) => CephCommand.RunAtPromptAsync([.. target, .. words], input, TemplateReply.Render, token));
             await await Task.WhenAny(prompt.RunAsync(cancellationToken), sidecar.Running, client.Monitors.Running);
         }
         finally

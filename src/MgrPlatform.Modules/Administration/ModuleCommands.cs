@@ -246,7 +246,12 @@ internal sealed class ModuleCommands(
         var note = agent?.Situation.SourceNote is { Length: > 0 } hidden ? $"note: {hidden}" : "";
         if (problem is not null)
         {
-            var answering = agent?.Current is null ? "" : "; the old code still runs";
+            var answering = agent switch
+            {
+                { Current: not null } => "; the old code still runs",
+                { Situation.Condition: ModuleCondition.Disabled } => $"; enable it with 'ceph mgr module enable {module}'",
+                _ => "",
+            };
             return CommandResult.Failure(Errno.Invalid, $"module '{module}' was not reloaded: {problem}{answering}\n{note}".TrimEnd());
         }
 

@@ -13,7 +13,9 @@ using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 namespace MgrPlatform.Modules.Administration;
 
 /// <summary>The commands <c>module secret set</c>, <c>rm</c> and <c>ls</c>.</summary>
-internal sealed class SecretCommands(HostEnvironment env, ModuleDirectory modules, ModuleSecrets secrets) : IHostFeature
+internal sealed class SecretCommands(
+    HostEnvironment env, ModuleDirectory modules, ModuleSecrets secrets,
+    EarlyInspection inspection) : IHostFeature
 {
     private const int MaxSecretLength = 16 * 1024;
 
@@ -86,7 +88,8 @@ internal sealed class SecretCommands(HostEnvironment env, ModuleDirectory module
     {
         // A module that has never run may need its secret in order to start.
         if (agent is { Loaded: null, Plugin.Problem: null } && !agent.Declarations.Options.Any(option => option.Name == name)
-            && await agent.Describer.DescribeAsync(isUrgent: true, cancellationToken) is { } problem && agent.Declarations.Options.IsEmpty)
+            && await inspection.DescribeAsync(agent, isUrgent: true, cancellationToken) is { } problem
+            && agent.Declarations.Options.IsEmpty)
         {
             throw new CommandException(Errno.Invalid, $"the options of module '{agent.Name}' are not known: {problem}");
         }

@@ -15,7 +15,8 @@ namespace MgrPlatform.Modules.Administration;
 
 /// <summary>What the cluster keeps for a module: <c>module options</c> and <c>module purge</c>.</summary>
 internal sealed class StoredSettings(
-    HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleSecrets secrets, ActionLog actionLog) : IHostFeature
+    HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleSecrets secrets, ActionLog actionLog,
+    EarlyInspection inspection) : IHostFeature
 {
     private static readonly string[] Columns = ["name", "type", "value", "default", "allowed", "description"];
 
@@ -30,7 +31,7 @@ internal sealed class StoredSettings(
         // A package that was just installed with --no-enable has not been inspected yet.
         if (agent.IsUnknown)
         {
-            await agent.Describer.DescribeAsync(isUrgent: false, cancellationToken);
+            await inspection.DescribeAsync(agent, isUrgent: false, cancellationToken);
         }
 
         var options = HostOptions.AddTo(agent.Declarations.Options);

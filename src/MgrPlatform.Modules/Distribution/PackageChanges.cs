@@ -173,7 +173,8 @@ internal sealed partial class PackageChanges(
     }
 
     /// <summary>That the package hides a directory, and how to return to it.</summary>
-    public string FindSourceNote(string module) => modules.Find(module)?.Situation.SourceNote is { Length: > 0 } note ? $"note: {note}" : "";
+    public string FindSourceNote(string module) =>
+        modules.Find(module)?.Situation.SourceNote is { Length: > 0 } note ? $"note: {note}" : "";
 
     /// <summary>Checks the data again after the commit, because the replaced code may have begun a migration meanwhile.</summary>
     private async Task<StoreChange> CheckDataOrRestoreAsync(

@@ -275,5 +275,5 @@ internal sealed class PackageCommands(
 
     private Uri IndexOf(PackageRecords records) => PackageLocation.Parse(
         records.Index ?? (File.Exists(options.BundledIndex) ? options.BundledIndex : throw new CommandException(
-            Errno.NotFound, "no index is set; create one with 'mgrp module index FOLDER', then run 'ceph module index set'")));
+            Errno.NotFound, "no index is set; create one with 'mgrp module index FOLDER', then run 'ceph module index set URL'")));
 }

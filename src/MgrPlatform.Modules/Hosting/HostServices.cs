@@ -183,9 +183,12 @@ public static class HostServices
         .AddFeature(static s => new CommandExplainer(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>()))
         .AddFeature(static s => new AttachCommands(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddFeature(static s => new ProfileCommand(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ContainerMemory>()))
-        .AddFeature(static s => new SecretCommands(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>()))
+        .AddScoped(static s => new EarlyInspection(s.Get<ModuleCommandTable>(), s.Get<HostSignals>()))
+        .AddFeature(static s => new SecretCommands(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<EarlyInspection>()))
         .AddFeature(static s => new StoredSettings(
-            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<ActionLog>()))
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<ActionLog>(),
+            s.Get<EarlyInspection>()))
         .AddFeature(static s => new FeaturesDocument(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>(), s.Get<ModuleModes>()));
 

@@ -286,7 +286,7 @@ public sealed class ModuleMachine
         _isReloadQueued = Role != ModuleRole.None;
         if (!_isReloadQueued)
         {
-            var reason = IsHostStopping ? ModuleInbox.Closed : "the module is disabled; enable it with 'mgr module enable'";
+            var reason = IsHostStopping ? ModuleInbox.Closed : "the module is disabled";
             _effects.Add(new ModuleEffect.LoadFailed(ModuleEffect.LoadFailed.AnyRun, reason));
         }
     }

@@ -6,7 +6,7 @@ namespace MgrPlatform.Modules.Packages;
 /// Orders the versions that a package may have. SemVer is the base, but <c>pack</c> also accepts <c>v1.2</c>, Debian's <c>1.0~rc1</c>,
 /// Python's <c>1.0rc1</c> and <c>1.0.post1</c>, dates and plain words, which no SemVer library orders.
 /// </summary>
-internal sealed partial class PackageVersion
+public sealed partial class PackageVersion
 {
     private readonly string[] _numbers;
     private readonly Stage _stage;

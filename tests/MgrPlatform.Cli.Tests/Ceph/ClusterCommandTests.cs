@@ -119,6 +119,7 @@ public sealed class ClusterCommandTests : IAsyncDisposable
     [InlineData("module install -i /dev/null", "  mgrp run --conf my.conf --module /dev/null COMMAND\n")]
     [InlineData("module install --url https://me:secret@host.invalid/a", "  mgrp ceph --dir mgrp-sidecar module install ...\n")]
     [InlineData("preview osd out 3", "  mgrp run --conf my.conf preview osd out 3\n")]
+    [InlineData("rebalance start", "mgrp-sidecar mgr module enable rebalance\n  mgrp ceph --dir mgrp-sidecar rebalance start\n")]
     [InlineData("module pack hello", "'mgrp module pack' is not a command of the cluster")]
     public async Task With_ceph_mgr_a_command_of_mgrp_gets_Cephs_error_and_then_a_line_that_works(string line, string advice)
     {

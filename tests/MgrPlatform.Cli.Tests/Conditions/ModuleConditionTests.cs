@@ -85,6 +85,8 @@ public sealed partial class ModuleConditionTests(ModuleHosts hosts) : IClassFixt
 
         var line = $"\n  mgrp ceph --dir {hosts.Folder}/{ModuleHosts.Sidecar} elsewhere\n";
         Assert.Contains(line, await hosts.CephAsync(ModuleHosts.Manager, "elsewhere"), StringComparison.Ordinal);
+        var enabled = await hosts.CephAsync(ModuleHosts.Manager, "mgr module enable elsewhere");
+        Assert.Contains($"/{ModuleHosts.Sidecar} mgr module enable elsewhere\n", enabled, StringComparison.Ordinal);
         Assert.Contains("is a command of the cluster", await hosts.CephAsync(ModuleHosts.Sidecar, "osd tree"), StringComparison.Ordinal);
     }
 
