@@ -92,4 +92,5 @@ def transitions(context: Context, unpack: Step) -> list[Step]:
         step('sidecar', 200, [], '--host', 'sidecar'),
         step('16', 50, [], '--release', '16'),
         step('20', 50, ['ceph20'], '--release', '20'),
+        Step('transitions/ports', ['tests/thrasher/reloads'], 45, ['ceph16', 'dotnet', 'node'], [unpack], uses=Uses.MACHINE),
     ]

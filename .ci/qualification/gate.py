@@ -58,6 +58,6 @@ def faults(context: Context, unpack: Step) -> list[Step]:
         # Some processes of modules have the lowest CPU priority. Next to other steps, they would look like leftovers.
         replace(step('modules/manager', ['dotnet', 'node'], *transitions), uses=Uses.MACHINE),
         replace(step('modules/sidecar', ['dotnet', 'node'], *transitions, '--host', 'sidecar'), uses=Uses.MACHINE),
-        replace(step('ports/manager', ['dotnet', 'node'], 'reloads'), minutes=45, uses=Uses.MACHINE),
+        replace(step('ports/manager', ['dotnet', 'node'], 'reloads', '--count', 3), uses=Uses.MACHINE),
         replace(step('ports/sidecar', ['dotnet', 'node'], 'reloads', '--host', 'sidecar', '--count', 3), uses=Uses.MACHINE),
     ]
