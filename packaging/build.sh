@@ -52,7 +52,10 @@ index() {
   copy_examples "$work/examples"
   cp -r --no-preserve=mode artifacts/packaging/bin/MgrPlatform.Cli/release/plugins/* "$work/examples"
   cp -rT "$work/notices/modules" "$work/examples"
-  for plugin in "$work"/examples/*/; do quietly mgrp module pack "$plugin" --out "$work/index"; done
+  for plugin in "$work"/examples/*/; do
+    cp LICENSE "$plugin"
+    quietly mgrp module pack "$plugin" --out "$work/index"
+  done
   quietly mgrp module index "$work/index"
   cp -rT "$work/index" "$out/index"
 }
@@ -175,6 +178,7 @@ packaging/notices/generate.sh "$work/notices" "$@"
 
 for_each_part "$@"
 cd "$out"
-find . -maxdepth 1 -type f ! -name SHA256SUMS -printf '%P\0' | sort -z | xargs -0 sha256sum > SHA256SUMS
+find . -maxdepth 2 -type f \( ! -path './*/*' -o -path './index/*' \) ! -name SHA256SUMS -printf '%P\0' |
+  sort -z | xargs -0 sha256sum > SHA256SUMS
 say "$version is in $out"
 ls -1

@@ -1,5 +1,6 @@
 #!/bin/bash
 # notices.sh PACKAGES: the checksums match, and each package's NOTICE covers the third-party software that its files reveal.
+# The checksums include the index, and each module in it has the project's license.
 # shellcheck source=steps.sh
 . "$(dirname "$0")/steps.sh"
 packages=$(realpath "$1")
@@ -53,6 +54,7 @@ check() {
 
 cd "$packages"
 sha256sum --check --ignore-missing SHA256SUMS
+for file in index/*; do says index/ grep -Fx "$(sha256sum "$file")" SHA256SUMS; done
 for package in *.rpm; do says LICENSE rpm --query --licensefiles --package "$package"; done
 # mgrp-as-ceph-mgr has only a link and a systemd drop-in.
 for package in "$packages"/{*.tar.gz,mgrp_*.deb,mgrp-[0-9]*.rpm,*.nupkg,*.tgz,*.whl,index/*.mgrp}; do
@@ -60,6 +62,7 @@ for package in "$packages"/{*.tar.gz,mgrp_*.deb,mgrp-[0-9]*.rpm,*.nupkg,*.tgz,*.
   cd "$work/files"
   unpack "$package"
   check "$package"
+  [[ $package != *.mgrp ]] || says 'Apache License' find . -maxdepth 2 -name LICENSE -exec cat {} +
   cd "$work"
   rm -rf files
 done
