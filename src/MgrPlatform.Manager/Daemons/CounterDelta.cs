@@ -1,3 +1,5 @@
+using System.Numerics;
+using System.Runtime.Intrinsics;
 using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Manager.Daemons;
@@ -31,10 +33,12 @@ internal static class CounterDelta
         return buffer[..WriteZeros(buffer, used, ref zeros)];
     }
 
-    /// <summary>Turns the newer reading in <paramref name="values"/> into the older one. The span may be a prefix of the reading.</summary>
-    public static void StepBack(ReadOnlySpan<byte> delta, Span<ulong> values)
+    /// <summary>Turns the newer reading in <paramref name="values"/> into the older one.</summary>
+    /// <param name="offset">Where the values start in the reading, if they are only a part of it.</param>
+    public static void StepBack(ReadOnlySpan<byte> delta, Span<ulong> values, int offset = 0)
     {
-        var (at, value) = (0, 0);
+        var (at, skipped) = Skip(delta, offset);
+        var value = skipped - offset;
         while (at < delta.Length && value < values.Length)
         {
             var number = ShortNumbers.Read(delta, ref at);
@@ -47,6 +51,49 @@ internal static class CounterDelta
             values[value] = unchecked(values[value] - (ulong)ShortNumbers.FromZigzag(number));
             value++;
         }
+    }
+
+    /// <summary>Skips the first differences. Decoding them would take most of the time of a query for one counter.</summary>
+    /// <returns>How much was skipped. A run of zeros is skipped whole, so there may be more values than requested.</returns>
+    private static (int Bytes, int Values) Skip(ReadOnlySpan<byte> delta, int count)
+    {
+        var (at, skipped) = (0, 0);
+        while (at < delta.Length && skipped < count)
+        {
+            if (delta[at] == 0)
+            {
+                at++;
+                skipped += (int)ShortNumbers.Read(delta, ref at);
+            }
+            else if (FindNumberEnds(delta[at..]) is not 0 and var ends && skipped + BitOperations.PopCount(ends) <= count)
+            {
+                at += BitOperations.Log2(ends) + 1;
+                skipped += BitOperations.PopCount(ends);
+            }
+            else
+            {
+                _ = ShortNumbers.Read(delta, ref at);
+                skipped++;
+            }
+        }
+
+        return (at, skipped);
+    }
+
+    /// <returns>A bit for each of the first 16 bytes that ends a varint, up to the first run of zeros; 0 for a shorter span.</returns>
+    private static uint FindNumberEnds(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length < Vector128<byte>.Count)
+        {
+            return 0;
+        }
+
+        // Only the last byte of a varint has its high bit clear, and only the number zero contains a zero byte.
+        var block = Vector128.Create(bytes);
+        var ends = (~block).ExtractMostSignificantBits();
+        var zeros = Vector128.Equals(block, Vector128<byte>.Zero).ExtractMostSignificantBits();
+        var beforeFirstZero = unchecked(zeros - 1) & ~zeros;
+        return ends & beforeFirstZero;
     }
 
     private static int WriteZeros(Span<byte> buffer, int at, ref int zeros)

@@ -20,12 +20,14 @@ internal sealed class CounterDeltas(int capacity)
         get
         {
             var end = _end;
+            var slot = (int)((_added - 1) % capacity);
             for (var newer = 0; newer < age; newer++)
             {
-                end -= LengthOf(newer);
+                end -= _lengths[slot];
+                slot = (slot == 0 ? capacity : slot) - 1;
             }
 
-            return _bytes.AsSpan(end - LengthOf(age), LengthOf(age));
+            return _bytes.AsSpan(end - _lengths[slot], _lengths[slot]);
         }
     }
 
@@ -48,8 +50,6 @@ internal sealed class CounterDeltas(int capacity)
         delta.CopyTo(_bytes.AsSpan(_end));
         _end += delta.Length;
     }
-
-    private int LengthOf(int age) => _lengths[(_added - 1 - age) % capacity];
 
     /// <summary>
     /// Moves the deltas to the start of the buffer. It reallocates if less than a fifth, or more than three quarters, would be free.

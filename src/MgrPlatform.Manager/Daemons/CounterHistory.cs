@@ -11,8 +11,6 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
 {
     public const int CephCapacity = 20;
 
-    private const int OnStack = 512;
-
     private readonly double[] _times = new double[capacity];
     private CounterDeltas _deltas = new(capacity); // How each reading differs from the one before it.
     private ulong[] _latest = [];
@@ -45,19 +43,20 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
     }
 
     /// <summary>The newest sample of a counter; null if the counter was declared after the last reading.</summary>
-    public CounterSample? Latest(int counter) => SamplesOf(counter) == 0 ? null : Sample(counter, _readings - 1, _latest);
+    public CounterSample? Latest(int counter) => SamplesOf(counter) == 0 ? null : Sample(_readings - 1, NewestOf(counter));
 
     /// <summary>Oldest first.</summary>
     public CounterSample[] Samples(int counter)
     {
         var samples = new CounterSample[SamplesOf(counter)];
-        var count = Layout.OffsetOf(counter) + (Layout.Schemas[counter].IsAverage ? 2 : 1);
-        var values = count <= OnStack ? stackalloc ulong[count] : new ulong[count];
-        _latest.AsSpan(0, count).CopyTo(values);
+        var offset = Layout.OffsetOf(counter);
+        var newest = NewestOf(counter);
+        Span<ulong> values = stackalloc ulong[newest.Length];
+        newest.CopyTo(values);
         for (var age = 0; age < samples.Length; age++)
         {
-            samples[^(age + 1)] = Sample(counter, _readings - 1 - age, values);
-            CounterDelta.StepBack(_deltas[age], values);
+            samples[^(age + 1)] = Sample(_readings - 1 - age, values);
+            CounterDelta.StepBack(_deltas[age], values, offset);
         }
 
         return samples;
@@ -65,12 +64,11 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
 
     private int SamplesOf(int counter) => (int)Math.Min(Count, _readings - (_since?[counter] ?? 0));
 
-    private CounterSample Sample(int counter, long reading, ReadOnlySpan<ulong> values)
-    {
-        var offset = Layout.OffsetOf(counter);
-        return new CounterSample(
-            _times[reading % capacity], values[offset], Layout.Schemas[counter].IsAverage ? values[offset + 1] : 0);
-    }
+    /// <summary>A counter's value, followed by its count if it is an average.</summary>
+    private ReadOnlySpan<ulong> NewestOf(int counter) => Newest.Slice(Layout.OffsetOf(counter), Layout.Schemas[counter].IsAverage ? 2 : 1);
+
+    private CounterSample Sample(long reading, ReadOnlySpan<ulong> values) =>
+        new(_times[reading % capacity], values[0], values is [_, var count] ? count : 0);
 
     /// <summary>Switches to a new layout. Counters in both layouts keep their readings. This is rare, so it need not be fast.</summary>
     private void Rearrange(CounterLayout layout)

@@ -1,0 +1,31 @@
+using MgrPlatform.Manager.Daemons;
+
+namespace MgrPlatform.Manager.Tests.Daemons;
+
+public sealed class CounterDeltaTests
+{
+    [Theory]
+    [InlineData(0, 64)]
+    [InlineData(0.005, 64)] // The length of a run of zeros takes two bytes.
+    [InlineData(0.5, 6)]
+    [InlineData(0.5, 64)]
+    [InlineData(1, 6)]
+    [InlineData(1, 64)]
+    public void Any_part_of_a_reading_can_be_restored_alone(double changedShare, int maxBits)
+    {
+        const int Count = 1000;
+        var random = new Random(1);
+        ulong Change() => random.NextDouble() < changedShare ? 1UL << random.Next(maxBits) : 0;
+        ulong[] older = [.. Enumerable.Range(0, Count).Select(_ => (ulong)random.NextInt64())];
+        ulong[] newer = [.. older.Select(value => unchecked(random.Next(2) == 0 ? value + Change() : value - Change()))];
+        var delta = CounterDelta.Encode(older, newer, new byte[CounterDelta.MaxLength(Count)]);
+
+        for (var offset = 0; offset < Count; offset++)
+        {
+            var part = offset..Math.Min(offset + 2, Count);
+            var values = newer[part];
+            CounterDelta.StepBack(delta, values, offset);
+            Assert.Equal(older[part], values);
+        }
+    }
+}
