@@ -32,6 +32,9 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
     /// <summary>The other versions stand for code that binds its port by itself.</summary>
     public bool KeepsPorts => Version % 4 != 0 && !Has(Traits.PartOfCeph);
 
+    /// <summary>It keeps running although it cannot listen, as <c>prometheus</c> does.</summary>
+    public bool HasUnusableAddress => KeepsPorts && Version % 7 == 0;
+
     public StoredPackage Package => new($"{Version}", $"{Version:x64}");
 
     public bool Has(Traits any) => (Traits & any) != 0;

@@ -36,6 +36,18 @@ internal sealed class Ports(World world, Term term)
         _uses[run.Code.Name] = new Use(run, socket);
     }
 
+    public async Task FailToListenAsync(SimulatedRunner run)
+    {
+        try
+        {
+            await run.CallHostAsync("listen", new { address = "no address", port = 0 });
+        }
+        catch (PluginSdk.ModuleCallException error) when (error.Errno == -Commands.Errno.Invalid)
+        {
+            _ = RequireClosedSoonAsync(run);
+        }
+    }
+
     public async Task ExitedAsync(SimulatedRunner run)
     {
         if (!_uses.TryGetValue(run.Code.Name, out var use) || use.Run != run)
@@ -53,6 +65,16 @@ internal sealed class Ports(World world, Term term)
 
     public void RequireAllClosed() =>
         History.Require(_uses.Values.All(static use => use.Socket.IsClosed), "a port outlives its host", term.Manager.Name);
+
+    private async Task RequireClosedSoonAsync(SimulatedRunner run)
+    {
+        if (_uses.TryGetValue(run.Code.Name, out var use))
+        {
+            await world.Time.DelayAsync(6);
+            var isTakenAgain = _uses.GetValueOrDefault(run.Code.Name) != use;
+            History.Require(isTakenAgain || use.Socket.IsClosed, "clients hang on the old port of a run that cannot listen", run);
+        }
+    }
 
     private int? CurrentRunOf(string module) => term.Host.FindAgent(module)?.Standing.CurrentRun;
 

@@ -85,6 +85,9 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                 break;
             case "start" when Code.Has(Traits.ThrowsWithoutStorage) && world.Storage.IsDown:
                 throw new ModuleCallException(-Errno.TimedOut, "RADOS timed out");
+            case "start" when Code.HasUnusableAddress:
+                await run.Term.Ports.FailToListenAsync(run);
+                break;
             case "start" when Code.KeepsPorts:
                 run.Term.Ports.Taken(run, (await run.CallHostAsync("listen", new { address = "127.0.0.1", port = 0 })).Descriptor!);
                 break;

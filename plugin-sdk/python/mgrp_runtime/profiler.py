@@ -14,6 +14,7 @@ from .stacks import Frame, Stack, current_stacks
 from .wire import Connection, encode
 
 _INTERVAL = 0.01
+_LONG_CALL_MICROSECONDS = 100_000
 _UNSAMPLED: Stack = (("(between samples)", "", 0),)
 
 # A snapshot copies tracemalloc's tables, and then creates Python objects for each traced block.
@@ -64,12 +65,18 @@ class Profile:
     def _cpu(self) -> list[Sample]:
         totals: Counter[int] = Counter()
         weights: dict[int, Counter[Stack]] = defaultdict(Counter)
+        long_calls: Counter[Stack] = Counter()
         known_frames: dict[Frame, Frame] = {}
         previous: dict[int, tuple[Stack, int]] = {}
         clocks = _thread_clocks()
         for _ in self._ticks():
             earlier, clocks = clocks, _thread_clocks()
             used = {key[0]: now - earlier.get(key, 0) for key, now in clocks.items() if now > earlier.get(key, 0)}
+            stacks = current_stacks(self._params["max_depth"], used)
+
+            # A native call that holds the GIL delays the sample. It releases the GIL as it returns, so its line is still on the stack.
+            for ident in [ident for ident in stacks if used[ident] > _LONG_CALL_MICROSECONDS]:
+                long_calls[stacks.pop(ident)] += used.pop(ident)
             totals.update(used)
 
             # A stack counts only if its thread ran both before and after the sample. Otherwise the time of a short task would go to the
@@ -77,10 +84,10 @@ class Profile:
             for ident in previous.keys() & used.keys():
                 stack, weight = previous[ident]
                 weights[ident][tuple(known_frames.setdefault(frame, frame) for frame in stack)] += weight
-            previous = {ident: (stack, used[ident]) for ident, stack in current_stacks(self._params["max_depth"], used).items()}
+            previous = {ident: (stack, used[ident]) for ident, stack in stacks.items()}
             self._truncated = sum(map(len, weights.values())) >= self._params["max_samples"]
 
-        samples = []
+        samples = [Sample(stack, value) for stack, value in long_calls.items()]
         for ident, total in totals.items():
             sampled = weights[ident] or Counter([_UNSAMPLED])
             scale = total / sum(sampled.values())

@@ -1,4 +1,4 @@
-"""What keeps a memory profile from harming the module. The host's ProfileTests cover the results."""
+"""The profiler's cases that depend on the interpreter. The host's ProfileTests cover the others."""
 
 import subprocess
 import sys
@@ -44,14 +44,42 @@ assert json.loads(connection.answer.call_args.args[1])["truncated"]
 assert not tracemalloc.is_tracing()
 """
 
+HOLDS_THE_GIL = """
+import re
+import threading
+import time
+from mgrp_runtime.profiler import Profile
 
-class MemoryProfileTests(unittest.TestCase):
+def backtrack():
+    re.compile("(a+)+$").match("a" * 24 + "b")
+    finished.wait()
+
+def ticks():
+    threading.Thread(target=backtrack).start()
+    while clock() < 0.1:
+        yield
+
+began = time.process_time() - time.thread_time()
+clock = lambda: time.process_time() - time.thread_time() - began
+finished = threading.Event()
+profile = Profile({"duration_ms": 0, "max_depth": 9, "max_samples": 10})
+profile._ticks = lambda: (tick for part in (ticks(), [None]) for tick in part)
+samples = profile._cpu()
+finished.set()
+assert "backtrack" in str(max(samples, key=lambda sample: sample.value).stack), samples
+"""
+
+
+class ProfileTests(unittest.TestCase):
     def check(self, script):
         run = subprocess.run([sys.executable, "-Bc", script], cwd=SDK, capture_output=True, text=True, timeout=60)
         self.assertEqual(run.returncode, 0, run.stderr)
 
     def test_tracing_stops_safely_while_threads_allocate_without_the_gil(self):
         self.check(STOPS_WHILE_THREADS_ALLOCATE)
+
+    def test_one_long_call_that_holds_the_gil_has_its_location(self):
+        self.check(HOLDS_THE_GIL)
 
     def test_a_profile_ends_early_when_it_exceeds_its_memory_budget(self):
         self.check(EXCEEDS_ITS_BUDGET)

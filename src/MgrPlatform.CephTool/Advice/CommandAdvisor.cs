@@ -151,8 +151,12 @@ internal sealed class CommandAdvisor(CephArguments arguments, CommandTable table
         var line = Line(["ceph", "--dir", directory], command.Prefix);
         if (EnabledModule is { } module)
         {
-            var info = await socket.SendAsync(new JsonObject { ["prefix"] = "module info", ["module"] = module }, default, limit);
-            return info.IsSuccess ? Certain($"A sidecar on this host has the module '{module}':", line) : null;
+            return await HasModuleAsync(module) ? Certain($"A sidecar on this host has the module '{module}':", line) : null;
+        }
+
+        if (Words is ["module", "info" or "logs" or "reload" or "profile" or "options", var name, ..] && !await HasModuleAsync(name))
+        {
+            return Certain($"'{command.Prefix}' needs an mgrp manager or a sidecar that has the module '{name}'.");
         }
 
         var isDisabled = ProgramCommands.Advisers.Contains(Words[0])
@@ -164,6 +168,9 @@ internal sealed class CommandAdvisor(CephArguments arguments, CommandTable table
         }
 
         return ProgramCommands.KeepsState(Words) ? Certain(found, EnableLine(directory), line) : null;
+
+        async Task<bool> HasModuleAsync(string wanted) =>
+            (await socket.SendAsync(new JsonObject { ["prefix"] = "module info", ["module"] = wanted }, default, limit)).IsSuccess;
     }
 
     private CommandAdvice? ForSubcommand()

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Cli.Apply;
@@ -8,7 +9,11 @@ namespace MgrPlatform.Cli.Apply;
 /// <param name="isDryRun">The pass only reports its steps, and continues after a mistake to find the others.</param>
 internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool isDryRun, bool grants)
 {
+    /// <summary>A module is running before its <c>serve</c> has begun, and that is where a wrong port or address fails.</summary>
+    private static readonly TimeSpan WatchTime = TimeSpan.FromSeconds(3);
+
     private readonly HashSet<string> _pending = [];
+    private readonly List<(WantedModule Module, int Restarts)> _started = [];
 
     public async Task RunAsync(IEnumerable<WantedModule> modules)
     {
@@ -23,6 +28,8 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
                 report.Problems.Add(problem);
             }
         }
+
+        await WatchStartedAsync();
     }
 
     private static bool IsEnabled(JsonNode? info) => (bool?)info?["enabled"] == true;
@@ -203,8 +210,26 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
         {
             report.Problems.Add(new ApplyException(wanted.Line, $"{wanted.Name} does not run ({info?["state"]}): {info?["reason"]}"));
         }
+        else if (report.HasChanged(wanted.Name))
+        {
+            _started.Add((wanted, (int)info!["restarts"]!));
+        }
 
         static bool IsRunning(JsonNode? info) => (string?)info?["state"] == "running";
+    }
+
+    private async Task WatchStartedAsync()
+    {
+        var watch = Stopwatch.StartNew();
+        foreach (var (wanted, restarts) in _started)
+        {
+            bool HasFailed(JsonNode? info) => (int?)info?["restarts"] > restarts;
+            var info = await client.PollAsync(() => client.FindAsync(wanted), now => HasFailed(now) || watch.Elapsed >= WatchTime);
+            if (HasFailed(info))
+            {
+                report.Problems.Add(new ApplyException(wanted.Line, $"{wanted.Name} failed after its start: {info!["last_error"]}"));
+            }
+        }
     }
 
     private async Task ChangeAsync(WantedModule wanted, JsonObject command, string description)

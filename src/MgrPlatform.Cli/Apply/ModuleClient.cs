@@ -33,8 +33,8 @@ internal sealed class ModuleClient(
 
         if (!result.IsSuccess || JsonNode.Parse(result.Output.Span)!.AsArray().Any(static module => module!["enabled"] is null))
         {
-            throw new ApplyException(
-                0, "this needs a manager or sidecar of mgrp 0.8 or later; next to ceph-mgr, start 'mgrp sidecar' and pass its --dir");
+            var remedy = result.IsSuccess ? "upgrade this one" : "next to ceph-mgr, start 'mgrp sidecar' and pass its --dir";
+            throw new ApplyException(0, $"this needs a manager or sidecar of mgrp 0.8 or later; {remedy}");
         }
     }
 
@@ -82,8 +82,10 @@ internal sealed class ModuleClient(
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
+            var step = $"{command["prefix"]} {command["module"] ?? command["name"]}".TrimEnd();
             throw new TimeoutException(
-                $"'{command["prefix"]}' got no reply within {timeout.TotalMinutes} minutes; check 'ceph status', and apply the file again");
+                $"'{step}' got no reply within {timeout.TotalMinutes} minutes; "
+                    + "check that the monitors have a quorum and a manager is active, and apply the file again");
         }
     }
 

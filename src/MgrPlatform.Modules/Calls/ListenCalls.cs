@@ -22,6 +22,7 @@ internal sealed class ListenCalls : IHostFeature
 
     private static RpcReply Listen(ModuleCalls caller, JsonElement parameters)
     {
+        caller.Agent.Ports.NoteRequest(caller);
         var endPoint = ReadEndPoint(parameters);
         if (caller.Plugin.Manifest is not { KeepsPorts: true })
         {

@@ -33,14 +33,27 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
     public static ModuleCallException NotStarted() =>
         new(-Errno.TryAgain, "'listen' is not allowed before the module has started; call it in serve");
 
+    /// <summary>
+    /// A run asks for a socket. Whether or not it gets one, it is past its start, so it takes its other sockets in a moment or never.
+    /// </summary>
+    public void NoteRequest(ModuleCalls run)
+    {
+        lock (_gate)
+        {
+            if (HasStarted(run))
+            {
+                _entries.ForEach(entry => entry.ShortDeadline ??= env.Clock() + ShortWait);
+                CloseExpired();
+            }
+        }
+    }
+
     /// <exception cref="SocketException">The address cannot be used.</exception>
     public (long Id, SafeHandle Descriptor) Take(ModuleCalls run, IPEndPoint endPoint)
     {
         lock (_gate)
         {
-            // No other run acts in these phases. The first is included because 'start' is sent just before the phase changes.
-            if (run.Changes.Phase is not
-                (RunPhase.Importing or RunPhase.Starting or RunPhase.Serving or RunPhase.Draining or RunPhase.ShuttingDown))
+            if (!HasStarted(run))
             {
                 throw NotStarted();
             }
@@ -50,11 +63,20 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
             entry.Id = ++_lastId;
             entry.Run = run;
             entry.UnusedSince = null;
-
-            // A module with several servers takes the other sockets in a moment.
-            _entries.ForEach(other => other.ShortDeadline ??= env.Clock() + ShortWait);
             CloseExpired();
             return (entry.Id, entry.Socket.Share());
+        }
+    }
+
+    /// <summary>An addition to the error of code that may have tried to bind a kept port by itself; otherwise empty.</summary>
+    public string ExplainConflict(string error)
+    {
+        lock (_gate)
+        {
+            var isConflict = error.Contains("address already in use", StringComparison.OrdinalIgnoreCase);
+            return isConflict && _entries.Find(static kept => kept is { IsUnused: true, ShortDeadline: null }) is { } entry
+                ? $"; mgrp keeps {entry.Socket.EndPoint} open for this module, so use the SDK's 'listen', or remove \"keep_ports\""
+                : "";
         }
     }
 
@@ -108,6 +130,10 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
             _entries.Clear();
         }
     }
+
+    /// <summary>No other run acts in these phases. The first is included because 'start' is sent just before the phase changes.</summary>
+    private static bool HasStarted(ModuleCalls run) =>
+        run.Changes.Phase is RunPhase.Importing or RunPhase.Starting or RunPhase.Serving or RunPhase.Draining or RunPhase.ShuttingDown;
 
     private Entry Open(ModuleCalls run, IPEndPoint endPoint)
     {

@@ -146,6 +146,6 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
             run,
             agent.Plugin is { IsCephPlugin: true } && message.Split(": ", 2) is [var type, { Length: > 0 } words]
                 ? $"{words} ({type} in serve)"
-                : $"serve failed: {message}");
+                : $"serve failed: {message}{agent.Ports.ExplainConflict(message)}");
     }
 }

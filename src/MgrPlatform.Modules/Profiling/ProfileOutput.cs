@@ -77,8 +77,13 @@ internal static class ProfileOutput
 
     private static double Seconds(TimeSpan time) => Math.Round(time.TotalSeconds, 1);
 
-    private static string NoteOf(ProfileReport report) =>
-        report.Profile.IsTruncated ? "The profile ended early to limit the profiler's own memory." : "";
+    private static string NoteOf(ProfileReport report) => report switch
+    {
+        { Profile.IsTruncated: true } => "The profile ended early to limit the profiler's own memory.",
+        { Kind: ProfileKind.Cpu, ProcessCpuTime: { } used } when used - TimeSpan.FromMicroseconds(report.Total) > report.Elapsed / 2 =>
+            $"The samples miss much of the CPU time, which native code may have used. Try 'ceph module profile {report.Module} stacks'.",
+        _ => "",
+    };
 
     private static string StacksText(ProfileReport report)
     {

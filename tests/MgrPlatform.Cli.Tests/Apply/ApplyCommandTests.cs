@@ -43,6 +43,23 @@ public sealed class ApplyCommandTests : IAsyncDisposable
         Assert.Equal("1.9 ['no', 300, False, '']", await _site.CephAsync("greet"));
     }
 
+    [Fact]
+    public async Task A_module_that_loads_and_then_fails_in_serve_fails_the_command()
+    {
+        const string Code = """
+            import threading
+            from mgr_module import MgrModule
+            class Module(MgrModule):
+                def serve(self):
+                    assert threading.Event().wait(1), "no port"
+            """;
+        _site.Pack("late", "1", template: Code);
+        _site.Write("late: {file: late-1.mgrp}");
+        await _site.StartAsync(isSidecar: false);
+
+        Assert.Matches(":3: late .*no port", (await _site.ApplyAsync(1)).Error);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

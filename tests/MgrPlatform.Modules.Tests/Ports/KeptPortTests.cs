@@ -84,6 +84,18 @@ public sealed class KeptPortTests
     }
 
     [Fact]
+    public async Task Code_that_binds_a_kept_port_by_itself_learns_who_holds_it()
+    {
+        await using var test = await StartAsync();
+        var port = await TakeAsync(test, 0);
+
+        test.WriteFile("web", "module.py", $"{Code}\n    def serve(self): socket.create_server(('127.0.0.1', {port}))");
+        await ReloadAsync(test);
+
+        await test.UntilAsync("web", static status => status.LastError.Contains("mgrp keeps 127.", StringComparison.Ordinal), "named");
+    }
+
+    [Fact]
     public async Task A_module_can_replace_a_socket_that_it_has_shut_down_and_move_to_another_address()
     {
         await using var test = await StartAsync();

@@ -31,9 +31,10 @@ class Module(MgrModule):
     def serve(self) -> None:
         port = int(str(self.get_module_option("server_port")))
         with serving:
-            with ThreadingHTTPServer(("", 0), Handler, bind_and_activate=False) as server:
+            kept = listen("127.0.0.1", port)
+            with ThreadingHTTPServer(kept.getsockname(), Handler, bind_and_activate=False) as server:
                 server.socket.close()
-                server.socket = listen("127.0.0.1", port)
+                server.socket = kept
                 threading.Thread(target=server.serve_forever).start()
                 self.set_uri(f"http://127.0.0.1:{server.socket.getsockname()[1]}/")
                 stopping.wait()
