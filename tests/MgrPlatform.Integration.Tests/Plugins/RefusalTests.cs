@@ -69,7 +69,7 @@ public sealed class RefusalTests
         Assert.StartsWith("Error ETIMEDOUT: ", mgrp.Error, StringComparison.Ordinal);
         Assert.True(cluster.Module("slow").Timeouts >= 2);
         await cluster.UntilAsync(
-            "module logs slow --lines 500", result => Regex.IsMatch(result.OutputText, @"module\.py"", line \d+ in wait"),
+            "module logs slow --lines 500", result => Regex.IsMatch(result.OutputText, @"wait \(module\.py:\d+\)"),
             "the log has the culprit's stack");
     }
 

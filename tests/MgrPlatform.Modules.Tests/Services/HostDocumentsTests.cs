@@ -59,7 +59,11 @@ public sealed class HostDocumentsTests : IAsyncDisposable
         var expected = JsonNode.Parse("""
             {"description": "", "routes": [{"method": "PUT", "path": "/x", "desc": "", "perm": "rw"}], "pages": [],
              "secret_args": {"a b": ["c"]}, "health": {"A": {"explanation": "", "remedy": "Do this."}},
-             "mode": "act", "declares_changes": false, "cli": "ceph", "commands": ["a b"]}
+             "mode": "act", "declares_changes": false, "cli": "ceph",
+             "built_in": ["module ", "health detail ", "mgr services ", "config-key rm mgr/", "config-key rm mgrp/",
+                          "mgr module enable a ", "mgr module disable a ",
+                          "config set mgr mgr/a/", "config get mgr mgr/a/", "config rm mgr mgr/a/"],
+             "commands": ["a b"]}
             """)!;
         Assert.Equal(expected.ToJsonString(), Read("module_features")["a"]!.ToJsonString());
 
