@@ -207,7 +207,7 @@ public sealed class RestModule : MgrModule
             finally
             {
                 var draining = server.DrainAsync(() => _isLastRun);
-                await streams.CancelAsync(); // An event stream never finishes by itself.
+                await streams.CancelAsync(); // An event stream stays open until it is cancelled.
                 await draining;
             }
         }

@@ -50,7 +50,7 @@ internal sealed class PromptLoop(
                 terminal.Print(LogLevel.Warning, "skipped, because the command before '&&' has failed");
             }
 
-            // A pasted fix has one command per line, and each depends on the one before it.
+            // A pasted fix has one command per line, and each depends on the previous command.
             var hasSucceeded = !skipsLine && await RunLineAsync(reader, line, cancellationToken) == ExitCode.Success;
             skipsLine = !hasSucceeded && !reader.WasInterrupted && (TypedLine.Continues(line) || (skipsLine && line.Length == 0));
         }

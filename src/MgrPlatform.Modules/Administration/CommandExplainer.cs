@@ -24,7 +24,7 @@ internal sealed class CommandExplainer(HostEnvironment env, ModuleDirectory modu
     {
         ModuleCondition.Running or ModuleCondition.Migrating => agent.Source.Hidden.Any(static hidden => hidden.IsEdited),
 
-        // Many of Ceph's modules lack a library, and nobody misses them.
+        // Ceph's disabled modules are left out, because many of them lack a library.
         ModuleCondition.Disabled => agent is { Plugin.IsPartOfCeph: false, Declarations.Commands.IsEmpty: true }
             && (agent.KnownProblem.Length > 0 || agent.Description?.Declarations == ModuleDeclarations.None),
         ModuleCondition.Building or ModuleCondition.Outdated => true,

@@ -41,7 +41,7 @@ public sealed record PluginManifest(
     /// <summary>The manifest has the field <c>store_version</c>, which mgrp 0.7 and earlier refuse.</summary>
     public bool HasStoreVersion { get; init; }
 
-    /// <summary>The code gets its listening sockets from the host. Other code may bind the same ports by itself.</summary>
+    /// <summary>The code gets its listening sockets from the host. Other code may bind the same ports directly.</summary>
     public bool KeepsPorts { get; init; }
 
     /// <summary>The file name of a .NET module's assembly.</summary>

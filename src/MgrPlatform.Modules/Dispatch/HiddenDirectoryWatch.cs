@@ -23,7 +23,7 @@ internal sealed class HiddenDirectoryWatch(HostEnvironment env)
         _justEdited = [];
         foreach (var hidden in env.Files.Hidden)
         {
-            // An update of Ceph's packages is not somebody's edit.
+            // An update of Ceph's packages is not a user's edit.
             var isEdited = before.TryGetValue(hidden.Folder, out var known) && known.Stamp != hidden.Stamp && !hidden.IsPartOfCeph;
             _known[hidden.Folder] = (hidden.Stamp, isEdited ? env.Clock() : known.EditedAt);
             if (isEdited && (known.EditedAt is not { } earlier || env.Clock() - earlier >= QuietPeriod))

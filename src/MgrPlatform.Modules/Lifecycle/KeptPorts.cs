@@ -68,7 +68,7 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
         }
     }
 
-    /// <summary>An addition to the error of code that may have tried to bind a kept port by itself; otherwise empty.</summary>
+    /// <summary>An addition to the error of code that may have tried to bind a kept port directly; otherwise empty.</summary>
     public string ExplainConflict(string error)
     {
         lock (_gate)
