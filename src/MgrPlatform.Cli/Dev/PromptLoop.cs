@@ -62,10 +62,11 @@ internal sealed class PromptLoop(
     {
         try
         {
-            foreach (var words in TypedLine.Commands(line, isFromPerson: reader.IsEditing))
+            foreach (var words in TypedLine.Commands(line))
             {
                 if (await RunCommandAsync(reader, words, cancellationToken) is not ExitCode.Success and var code)
                 {
+                    ExplainShellSyntax(reader, line);
                     return code;
                 }
             }
@@ -75,7 +76,16 @@ internal sealed class PromptLoop(
         catch (Exception error) when (error is CommandLineException or Client.ClientException or IOException or MonitorStoreException)
         {
             terminal.Print(LogLevel.Error, error.Message);
+            ExplainShellSyntax(reader, line);
             return ExitCode.Failure;
+        }
+    }
+
+    private void ExplainShellSyntax(PromptReader reader, string failedLine)
+    {
+        if (reader.IsEditing && TypedLine.FindShellSyntax(failedLine) is { } word)
+        {
+            terminal.Print(LogLevel.Warning, $"the prompt is not a shell, so '{word}' is plain text; use -o, -i, '&&' or a full path");
         }
     }
 

@@ -11,9 +11,8 @@ internal static class TypedLine
     public static string[] Words(string line) => WithoutProgram([.. Split(line).Select(static word => word.Value)]);
 
     /// <summary>The commands of a pasted fix, which joins them with <c>&amp;&amp;</c> and can end with a comment.</summary>
-    /// <param name="isFromPerson">A person expects a shell's syntax. In a script's line, most of that syntax is plain text.</param>
     /// <exception cref="CommandLineException">The line has a pipe, or a quote is not closed.</exception>
-    public static List<string[]> Commands(string line, bool isFromPerson = false)
+    public static List<string[]> Commands(string line)
     {
         if (line.TrimStart().StartsWith('#'))
         {
@@ -30,11 +29,6 @@ internal static class TypedLine
                 case "&&":
                     commands.Add([]);
                     break;
-                case "&" or ['>' or '<', ..] or ['2', '>', ..] or [.., ';'] when isFromPerson && typed == value:
-                    throw new CommandLineException($"the prompt has no '>', '<', ';' or '&'; use -o, -i or '&&', or quote '{typed}'");
-                case ['~', '/', ..] when isFromPerson:
-                    commands[^1].Add(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) + value[1..]);
-                    break;
                 default:
                     commands[^1].Add(value);
                     break;
@@ -42,6 +36,21 @@ internal static class TypedLine
         }
 
         return [.. commands.Select(static words => WithoutProgram([.. words])).Where(static words => words.Length > 0)];
+    }
+
+    /// <summary>The first argument that a shell would interpret. The prompt passes it on as text, which scripts rely on.</summary>
+    public static string? FindShellSyntax(string line)
+    {
+        try
+        {
+            return Split(line).Where(static word => word.Typed == word.Value)
+                .Select(static word => word.Value)
+                .FirstOrDefault(static word => word is "&" or ['>' or '<', ..] or ['2', '>', ..] or [.., ';'] or ['~', '/', ..]);
+        }
+        catch (CommandLineException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Whether the line ends with a backslash that is not itself escaped.</summary>

@@ -46,7 +46,9 @@ public sealed class PromptTests : IDisposable
         await shell.TypeAsync($"osd tre{CtrlC}", $@"^> osd tre\^C\n{EmptyPrompt}");
         await shell.TypeAsync($"config-key set note -i -\roops{CtrlC}", $"^oops\n{EmptyPrompt}");
         await shell.TypeAsync($"config-key set a -i -\rone\rtwo{CtrlD}config-key \\\rget a\r", $"^> get a\none\ntwo\n[^>]*{EmptyPrompt}");
-        await shell.TypeAsync("config-key set note >file\r", $@"the prompt has no '>'[\s\S]*{EmptyPrompt}");
+        await shell.TypeAsync("config-key set ~/a; >5\r", $"^set ~/a;\n{EmptyPrompt}");
+        await shell.TypeAsync("config-key get '~/a;'\r", $"^>5\n[^>]*{EmptyPrompt}");
+        await shell.TypeAsync("fsid >file\r", $@"EINVAL[\s\S]*not a shell, so '>file'[\s\S]*{EmptyPrompt}");
         await shell.TypeAsync("-w\r", "services:");
         await shell.TypeAsync($"discarded{CtrlC}", $@"^\^C.*\n{EmptyPrompt}");
         await shell.TypeAsync("latency osd.2 &&\rconfig-key rm note\r", $@"wrong arguments[\s\S]*skipped.*\n{EmptyPrompt}");

@@ -45,6 +45,21 @@ public sealed class TypedLineTests
     public void A_final_and_makes_the_next_line_depend_on_this_one(string line, bool continues) =>
         Assert.Equal(continues, TypedLine.Continues(line));
 
+    [Theory]
+    [InlineData(">x")]
+    [InlineData("<x")]
+    [InlineData("2>x")]
+    [InlineData("x;")]
+    [InlineData("&")]
+    [InlineData("~/x")]
+    public void Other_shell_syntax_is_an_argument_that_a_hint_can_name(string word)
+    {
+        Assert.Equal(["say", word], Assert.Single(TypedLine.Commands($"say {word}")));
+        Assert.Equal(word, TypedLine.FindShellSyntax($"say {word}"));
+        Assert.Null(TypedLine.FindShellSyntax($"say '{word}' # {word}"));
+        Assert.Null(TypedLine.FindShellSyntax($"say it's {word}"));
+    }
+
     [Fact]
     public void A_pipe_is_refused() => Assert.Throws<CommandLineException>(static () => TypedLine.Commands("osd tree | grep down"));
 }
