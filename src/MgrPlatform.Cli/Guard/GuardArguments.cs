@@ -45,7 +45,7 @@ internal sealed class GuardArguments
         Timeout = GuardOptions.ParseTimeout(TimeoutText)
             ?? throw new CommandLineException($"--timeout takes a duration from 1s to 30d, such as 90s, 30m or 12h, not '{TimeoutText}'");
         BootIdScript = Client.ValuesOf(GuardOptions.BootId).LastOrDefault();
-        if (BootIdScript is not null && (string.IsNullOrWhiteSpace(BootIdScript) || Command is []))
+        if (GuardOptions.RefusesBootId(BootIdScript, Command))
         {
             throw new CommandLineException("--boot-id-command needs a value, and the command that reboots the host after '--'");
         }

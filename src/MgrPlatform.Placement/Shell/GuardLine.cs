@@ -46,7 +46,7 @@ internal sealed record GuardLine(string[] Change, string[] Command, string? Host
         }
 
         var bootId = values.GetValueOrDefault($"--{GuardOptions.BootId}");
-        if (bootId is not null && (string.IsNullOrWhiteSpace(bootId) || command is []))
+        if (GuardOptions.RefusesBootId(bootId, command))
         {
             return new GuardLine([], command) { Problem = "--boot-id-command needs a value, and a command after '--'" };
         }

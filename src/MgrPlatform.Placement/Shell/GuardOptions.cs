@@ -20,4 +20,9 @@ public static class GuardOptions
     /// <returns>Null if guard refuses the value.</returns>
     public static TimeSpan? ParseTimeout(string text) =>
         Durations.TryParse(text, out var timeout, out _) && timeout > TimeSpan.Zero && timeout <= MaxTimeout ? timeout : null;
+
+    /// <param name="script">The value of <c>--boot-id-command</c>; null without that option.</param>
+    /// <param name="command">The arguments after <c>--</c>.</param>
+    public static bool RefusesBootId(string? script, string[] command) =>
+        script is not null && (string.IsNullOrWhiteSpace(script) || command is []);
 }
