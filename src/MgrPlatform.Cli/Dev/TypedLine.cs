@@ -7,8 +7,10 @@ namespace MgrPlatform.Cli.Dev;
 internal static class TypedLine
 {
     /// <summary>The arguments, split as a shell does. A leading <c>mgrp</c>, <c>ceph</c> or <c>mgrp ceph</c> is ignored.</summary>
+    /// <param name="allowsComment">By default <c>#</c> is an argument, as modules' tests expect of their test cluster.</param>
     /// <exception cref="CommandLineException">A quote is not closed.</exception>
-    public static string[] Words(string line) => WithoutProgram([.. Split(line).Select(static word => word.Value)]);
+    public static string[] Words(string line, bool allowsComment = false) =>
+        WithoutProgram([.. Split(line, allowsComment).Select(static word => word.Value)]);
 
     /// <summary>The commands of a pasted fix, which joins them with <c>&amp;&amp;</c> and can end with a comment.</summary>
     /// <exception cref="CommandLineException">The line has a pipe, or a quote is not closed.</exception>
@@ -88,7 +90,7 @@ internal static class TypedLine
         try
         {
             // The added character keeps the last argument from being empty.
-            var words = Words(beforeCursor + "_");
+            var words = Words(beforeCursor + "_", allowsComment: true);
             return words is [.. var finished, [.., '_'] last] ? [.. finished, last[..^1]] : [];
         }
         catch (CommandLineException)
@@ -97,11 +99,11 @@ internal static class TypedLine
         }
     }
 
-    private static List<(string Value, string Typed)> Split(string line)
+    private static List<(string Value, string Typed)> Split(string line, bool allowsComment = true)
     {
         try
         {
-            return [.. ShellWords.Read(line, ShellDialect.Typed).TakeWhile(static word => word.Typed != "#")];
+            return [.. ShellWords.Read(line, ShellDialect.Typed).TakeWhile(word => !allowsComment || word.Typed != "#")];
         }
         catch (CommandException error)
         {

@@ -13,6 +13,7 @@ public sealed class TypedLineTests
     [InlineData("mgrp module new", "mgrp|module|new")]
     [InlineData("mgrp", "mgrp")]
     [InlineData("", "")]
+    [InlineData("log ticket # 5", "log|ticket|#|5")]
     [InlineData("config set mgr mgr/x/y '3 17'", "config|set|mgr|mgr/x/y|3 17")]
     [InlineData("""a '' "" b""", "a|||b")]
     [InlineData("say \"it's\" 'a \"word\"'", "say|it's|a \"word\"")]
