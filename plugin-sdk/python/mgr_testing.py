@@ -14,28 +14,26 @@ from __future__ import annotations
 import base64
 import errno
 import os
-import threading
-import time
 from datetime import datetime, timedelta, timezone
 from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple, Union
 
-from mgrp_runtime import handover, host as _host
-from mgrp_runtime.commands import HandleCommandResult
+from mgrp_runtime import host as _host
+from mgrp_runtime.commands import HandleCommandResult as HandleCommandResult  # noqa: F401 (tests may import it from here)
 from mgrp_runtime.declarations import Declarations
 from mgrp_runtime.durations import parse_duration
 from mgrp_runtime.errors import HostError
-from mgrp_runtime.host import _output
 from mgrp_runtime.kept_sockets import KeptSockets
 from mgrp_runtime.loader import Plugin
-from mgrp_runtime.options import to_text
 from mgrp_runtime.replies import to_reply
 from mgrp_runtime.routes import Response
-from mgrp_runtime.runner import _call_command, _construct
-from mgrp_runtime.testing import arguments as _arguments, routing, rules as _rules
+from mgrp_runtime.runner import _construct
+from mgrp_runtime.testing import rules as _rules
+from mgrp_runtime.testing.loaded_module import LoadedModule as LoadedModule
 from mgrp_runtime.testing.manifest import Manifest, level_rules
-from mgrp_runtime.testing.scheduler import Scheduler, Schedules
+from mgrp_runtime.testing.scheduler import Scheduler
 from mgrp_runtime.testing.snapshot import Snapshot, SnapshotError as SnapshotError
-from mgrp_runtime.wire import decode, encode
+from mgrp_runtime.testing.values import put as _put, through_json as _through_json
+from mgrp_runtime.wire import decode
 
 _SDK = os.path.dirname(os.path.abspath(__file__))
 _START = datetime(2026, 1, 1, tzinfo=timezone.utc)
@@ -328,131 +326,6 @@ class FakeCluster:
         return {"allowed": not self.denied.get(session, False)}
 
 
-class LoadedModule:
-    """A module that `FakeCluster.load` has loaded into the test's process."""
-
-    def __init__(self, module: Any, declared: Declarations, host: _host.Host, cluster: FakeCluster):
-        self.module = module
-        self._declared = declared
-        self._host = host
-        self._serving: Optional[threading.Thread] = None
-        self._failure: Optional[Exception] = None
-        self._cluster = cluster
-        self._wire = declared.wire(True, "", host.metrics.complete())
-        self._cancelled = threading.Event()
-        self._schedules = Schedules(self._wire, lambda name: host.options.value(name, localized=False), self._run_schedule)
-        cluster._scheduler.add(host.module, self._schedules)
-
-    @property
-    def declarations(self) -> Dict[str, Any]:
-        """What the module has declared, such as its commands, options and notification types."""
-        can_run, reason = self._declared.can_run()
-        return dict(self._wire, can_run=can_run, can_run_reason=reason)
-
-    def command(self, prefix: str, inbuf: str = "", **arguments: Any) -> HandleCommandResult:
-        """Run a command of the module; a wrong result is the error that an operator would see. A Table is returned as JSON."""
-        reply = self._command(prefix, inbuf, arguments)
-        stdout = encode(_rows(reply["table"])).decode() if "table" in reply else _output(reply)
-        if "findings" in reply and not stdout:
-            stdout = encode(reply["findings"]).decode()
-        return HandleCommandResult(reply["retval"], stdout, reply["stderr"])
-
-    def table(self, prefix: str, inbuf: str = "", **arguments: Any) -> List[Dict[str, Any]]:
-        """Run a command that returns a Table, and return its rows as `-f json` has them."""
-        reply = self._command(prefix, inbuf, arguments)
-        if "table" not in reply:
-            raise AssertionError("'%s' returned no Table, but %r" % (prefix, reply))
-        return _rows(reply["table"])
-
-    def route(self, method: str, url: str, *, body: Union[str, bytes] = b"", json: Any = None,
-              headers: Optional[Mapping[str, str]] = None, caller: str = "test") -> Response:
-        """Send a request, such as `route("GET", "/osds/3?detail=1")`. Raises what the handler raises."""
-        _host.use(self._host)
-        try:
-            params = routing.match(self._wire["routes"], method.upper(), url)
-        except routing.NoRoute as e:
-            return Response(status=e.status, json={"error": str(e)})
-        data = encode(json) if json is not None else body.encode() if isinstance(body, str) else body
-        params["headers"] = {} if json is None else {"content-type": "application/json"}
-        params["headers"].update((name.lower(), value) for name, value in (headers or {}).items())
-        params.update(caller=caller, body_base64=base64.b64encode(data).decode())
-        key = "%s %s" % (params["method"], params["route"])
-        return Response.from_wire(_through_json(self._declared.handlers.call(self.module, "route", key, params)))
-
-    def run_schedule(self, name: str) -> None:
-        """Run a schedule now, as `ceph module schedule run` does. Raises what it raises."""
-        self._cluster._scheduler.run_now(self._host.module, self._schedules, name)
-
-    def metric(self, name: str, /, **labels: Any) -> Any:
-        """A series' value, or `{"counts": …, "sum": …}` for a histogram. None if the series does not exist."""
-        series = self._host.metrics.read(name, labels)
-        if series is None:
-            return None
-        return series["value"] if "value" in series else {"counts": series["counts"], "sum": series["sum"]}
-
-    def _run_schedule(self, params: Dict[str, Any]) -> None:
-        _host.use(self._host)
-        self._host.batches.clear()
-        self._declared.handlers.call(self.module, "schedule", params["name"], dict(params, cancelled=self._cancelled))
-
-    def _command(self, prefix: str, inbuf: str, arguments: Dict[str, Any]) -> Dict[str, Any]:
-        _host.use(self._host)
-        if self._cluster._strict:
-            try:
-                arguments = _arguments.bind(self._wire["commands"], prefix, _through_json(arguments))
-            except ValueError as e:
-                return to_reply((-errno.EINVAL, "", str(e)))
-        return _rules.checked_reply(to_reply(_call_command(self.module, dict(arguments, prefix=prefix), inbuf)))
-
-    def notify(self, notify_type: str, notify_id: Any = "") -> None:
-        """Send a notification to the module."""
-        _host.use(self._host)
-        self.module.notify(notify_type, notify_id)
-
-    def set_option(self, name: str, value: Any) -> None:
-        """Change a stored option and notify the module, as `ceph config set` does."""
-        _host.use(self._host)
-        text = to_text(value)
-        if self._cluster._strict:
-            _arguments.check_option(self._wire["options"], name, text)
-            _put(self._cluster.options, name, text)
-        self._host.options.changed({} if text is None else {name: text}, [name] if text is None else [])
-        self.module._config_notify()
-
-    def start(self, state: Any = None) -> None:
-        """Run `serve` in a thread, until `stop`. A `state` is first passed to `import_state`, as after a reload."""
-        def serve() -> None:
-            try:
-                self.module.serve()
-            except Exception as e:
-                self._failure = e
-
-        _host.use(self._host)
-        if state is not None:
-            self.module.import_state(_through_json(state))
-        self._serving = threading.Thread(target=serve, daemon=True)
-        self._serving.start()
-
-    def until(self, condition: Callable[[], Any], timeout: float = 10) -> None:
-        """Wait until the condition is true. Raises the exception of `serve` if that has failed."""
-        end = time.monotonic() + timeout
-        while not condition():
-            if self._failure is not None:
-                raise self._failure
-            if time.monotonic() > end:
-                raise TimeoutError("the condition was not met within %g seconds" % timeout)
-            time.sleep(0.005)
-
-    def stop(self, reason: str = "exit") -> Any:
-        """Call `shutdown`, and wait for the end of `serve`. For "reload", return what `export_state` returned."""
-        _host.use(self._host)
-        self._cluster._scheduler.remove(self._host.module, self._schedules)
-        self._cancelled.set()
-        handover.shut_down(self.module, reason)
-        self.until(lambda: self._serving is None or not self._serving.is_alive())
-        return _through_json(self.module.export_state()) if reason == "reload" else None
-
-
 class _Direct:
     """A channel to a cluster in the same process; values take the way through JSON all the same."""
 
@@ -487,18 +360,3 @@ class _Unparsed:
 
     def __init__(self, text: bytes):
         self.text = text
-
-
-def _rows(table: Mapping[str, Any]) -> List[Dict[str, Any]]:
-    return [{column["key"]: cell for column, cell in zip(table["columns"], row)} for row in table["rows"]]
-
-
-def _through_json(value: Any) -> Any:
-    return decode(encode(value).decode())
-
-
-def _put(values: Dict[str, str], key: str, value: Optional[str]) -> None:
-    if value is None:
-        values.pop(key, None)
-    else:
-        values[key] = value

@@ -14,7 +14,7 @@ REEXPORTS = {
     "mgr_module": """API CLICheckNonemptyFileInput CLICommand CLICommandBase CLIReadCommand CLIRequiresDB CLIWriteCommand CRUSHMap
         CephReleases Command CommandResult HandleCommandResult HostError MgrDBNotReady MonCommandFailed NoClusterAccess NotifyType
         OSDMap OSDMapIncremental Option OptionLevel PG_STATES""".split(),
-    "mgr_testing": ["SnapshotError"],
+    "mgr_testing": ["LoadedModule", "SnapshotError"],
 }
 # Members that only the SDK uses, although their names are public.
 INTERNAL = re.compile(r"""

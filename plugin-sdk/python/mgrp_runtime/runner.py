@@ -10,7 +10,7 @@ import threading
 import time
 
 from . import host as host_module
-from . import PROTOCOL, VERSION, databases, handover, logs, lost_commands, remote_methods, scope, transfer
+from . import PROTOCOL, VERSION, ceph_patches, databases, handover, logs, lost_commands, remote_methods, scope, transfer
 from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure, describe
 from .handlers import Handlers
@@ -239,7 +239,7 @@ class Runner:
             self._host.options.declare(declared.options)
             self._host.metrics.declare_members(cls)
             can_run, reason = declared.can_run()
-            _fit_to_child()
+            ceph_patches.apply()
             databases.prepare(self._host)
             forced = not can_run and self._host.is_ceph_module and not params.get("describe")
             if params.get("standby"):
@@ -442,76 +442,3 @@ def _input(params: "Any") -> "Any":
         import base64
         return base64.b64decode(params["inbuf_base64"])
     return params.get("inbuf") or ""
-
-
-def _rados(self: "Any") -> "Any":
-    self._rados = self._ceph_rados()  # mgr_module's own shutdown closes what it finds there
-    return self._rados
-
-
-def _send_command(self: "Any", result: "Any", svc_type: str, svc_id: str, command: str, tag: str = "",
-                  inbuf: "Optional[str]" = None, *, one_shot: bool = False) -> None:
-    self._ceph_send_command(result, svc_type, svc_id, command, tag, inbuf, one_shot=one_shot)
-
-
-def _open_db(plain: "Callable[[Any], Any]") -> "Callable[[Any], Any]":
-    """mgr_module's own, which makes a pool for the database first. Where none could be opened it is "not ready", as without OSDs."""
-    told: "Set[str]" = set()
-
-    def open_db(self: "Any") -> "Any":
-        host = host_module.current()
-        try:
-            host.databases.need()
-        except (databases.MissingLibrary, NoClusterAccess) as e:
-            if str(e) not in told:
-                told.add(str(e))
-                logging.getLogger(host.module).warning("the module's database is not ready: %s", e)
-            return None
-        return plain(self)
-
-    return open_db
-
-
-def _fit_to_child() -> None:
-    """Some things that Ceph's own mgr_module does inside ceph-mgr are done differently from a child process."""
-    base = getattr(sys.modules.get("mgr_module"), "MgrModule", None)
-    sdk = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-    if base is None or base.__init__.__code__.co_filename.startswith(sdk):
-        return
-    try:  # Its modules start Ceph's tools without -c.
-        conf = host_module.current().rados_login().get("conf") if host_module.current().is_ceph_module else None
-    except HostError:
-        conf = None
-    if conf:
-        os.environ["CEPH_CONF"] = conf
-
-    if hasattr(base, "rados"):  # it would hand librados a context that only ceph-mgr has
-        base.rados = property(_rados)
-    if hasattr(base, "_CommandResultWrapper"):  # 20.2 mounts CephFS to reach an MDS; the host reaches it at once
-        base.send_command = _send_command
-    if hasattr(base, "open_db"):
-        base.open_db = _open_db(base.open_db)
-
-    # One call, not one a counter. The second is the name since 18.2.
-    def get_all_perf_counters(self: "Any", prio_limit: int = 5, services: "Any" = (
-            "mds", "mon", "osd", "rbd-mirror", "rgw", "tcmu-runner")) -> "Any":
-        return host_module.current().counters(prio_limit, services)
-
-    def get_unlabeled_perf_counters(self: "Any", prio_limit: int = 5, services: "Any" = (
-            "mds", "mon", "osd", "rbd-mirror", "cephfs-mirror", "rgw", "tcmu-runner")) -> "Any":
-        return host_module.current().unlabeled_counters(prio_limit, services)
-
-    def get_perf_counters(self: "Any", prio_limit: int = 5, services: "Any" = (
-            "mds", "mon", "osd", "rbd-mirror", "cephfs-mirror", "rgw", "tcmu-runner")) -> "Any":
-        return host_module.by_labels(host_module.current().counters(prio_limit, services))
-
-    def get_perf_schema(self: "Any", svc_type: str, svc_name: str) -> "Any":
-        return host_module.by_labels(host_module.current().perf_schema(svc_type, svc_name))
-
-    if hasattr(base, "get_unlabeled_perf_schema"):  # since 20.2 these two are by labels
-        base.get_perf_schema = get_perf_schema
-
-    for method in (get_all_perf_counters, get_unlabeled_perf_counters, get_perf_counters):
-        if hasattr(base, method.__name__):
-            method._execution_duration = 0.0  # type: ignore[attr-defined]  # of Ceph's decorator; prometheus reads it
-            setattr(base, method.__name__, method)
