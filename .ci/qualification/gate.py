@@ -17,13 +17,13 @@ CLASSES = {
 
 def rows(context: Context) -> list[Row]:
     unpack = package_steps.unpack(context, is_release=True)
-    oldest, *_, previous = package_steps.RELEASES
+    *_, previous = package_steps.RELEASES
     return [
         Step('module-versions', ['packaging/check-module-versions.sh', package_steps.RELEASES[previous]], 5, ['jq']),
         *package_steps.build_and_check(context, unpack),
         ci_tier(context, unpack),
         *(classes(context, project, unpack) for project in CLASSES),
-        *package_steps.upgrades(context, unpack, [oldest, previous]),
+        *upgrades(context, unpack),
         *faults(context, unpack),
     ]
 
@@ -39,6 +39,13 @@ def classes(context: Context, project: str, unpack: Step) -> Group:
     group = dotnet_steps.group(context, f'MgrPlatform.{project}.Tests', unpack)
     selection = Selection([f'{group.name}/{name}' for name in CLASSES[project]])
     return replace(group, expand=lambda: list(filter(selection.includes, group.expand())))
+
+
+def upgrades(context: Context, unpack: Step) -> list[Step]:
+    """Opens the data of every release. A managers' step also opens the monitor's store, so an older release needs only one step."""
+    *older, _ = package_steps.RELEASES
+    covered = {f'upgrade/{version}/monitors' for version in older if version not in package_steps.ONLY_MONITOR_UPGRADES}
+    return [step for step in package_steps.upgrades(context, unpack, package_steps.RELEASES) if step.name not in covered]
 
 
 def faults(context: Context, unpack: Step) -> list[Step]:

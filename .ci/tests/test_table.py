@@ -4,7 +4,7 @@ import shutil
 import unittest
 from pathlib import Path
 
-from qualification import ROOT, campaign, dotnet_steps, gate, suite_steps
+from qualification import ROOT, campaign, checkout, dotnet_steps, gate, suite_steps
 from qualification.context import Context
 from qualification.needs import NEEDS
 from qualification.step import Group, Selection, Step
@@ -31,6 +31,10 @@ class TableTests(unittest.TestCase):
     def test_the_gate_replays_every_stored_history(self) -> None:
         histories = {str(path.relative_to(ROOT)) for path in ROOT.glob('tests/thrasher/histories/*')}
         self.assertEqual(set(), histories - {word for step in self.gate for word in step.command})
+
+    def test_the_gate_upgrades_from_every_release(self) -> None:
+        versions = {step.name.split('/')[1] for step in self.gate if step.name.startswith('upgrade/')}
+        self.assertEqual(set(checkout.releases()), versions)
 
     def test_the_classes_of_the_gate_have_full_tier_tests(self) -> None:
         for project, names in gate.CLASSES.items():
