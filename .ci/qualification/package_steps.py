@@ -12,7 +12,11 @@ ONLY_MONITOR_UPGRADES = ('0.1.0', '0.2.0')
 
 UNPACK = '''
 cd "$1"
-sha256sum --check SHA256SUMS
+sha256sum --check --strict SHA256SUMS
+if find . ! -type d ! -path ./SHA256SUMS | cut -c 3- | grep -Fxv -f <(sed -E 's/^[0-9a-f]+ [ *]//' SHA256SUMS); then
+  echo "SHA256SUMS does not list the files above; remove them from $1"
+  exit 1
+fi
 rm -rf "$2"
 mkdir "$2"
 tar -xf mgrp-*-linux-x64.tar.gz -C "$2" --strip-components=1

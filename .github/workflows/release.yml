@@ -98,6 +98,9 @@ jobs:
           GH_REPO: ${{ github.repository }}
           TAG: ${{ needs.version.outputs.tag }}
         run: |
+          sha256sum --check --strict SHA256SUMS
+          # A release has no directories. The index refers to its packages by file name, so they can move together.
+          mv index/* .
           rm -r index SHA256SUMS
           files=(*)
           sha256sum -- "${files[@]}" > SHA256SUMS
