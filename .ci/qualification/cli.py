@@ -133,7 +133,7 @@ def qualify(root: Path, table: Table, options: argparse.Namespace) -> int:
     context = create_context(root, options)
     selection = Selection(options.steps, options.shard)
     if options.list:
-        list_steps(table(context), selection, Journal(context.folder))
+        list_steps(table(context), selection, Journal(context.folder, context.seed))
         return 0
 
     is_gate = options.kind == 'gate'

@@ -3,9 +3,11 @@ import json
 import os
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
-from typing import Callable
+from typing import Callable, Optional
 
 TIME_FORMAT = '%Y-%m-%dT%H:%M:%SZ'
+# The prefixes of the steps whose results do not depend on the seed.
+BUILDS = ('packages/build', 'build/')
 
 
 @dataclass(frozen=True)
@@ -27,19 +29,37 @@ class Result:
     is_outdated: bool = False
 
 
+def read_results(path: Path) -> list[Result]:
+    if not path.exists():
+        return []
+    try:
+        stored = json.loads(path.read_text(encoding='utf-8'))
+        if not isinstance(stored, list):
+            raise ValueError('it is not a list')
+        return [Result(**result) for result in stored]
+    except (ValueError, TypeError) as error:
+        # Continuing without the results would hide failed attempts.
+        raise SystemExit(f'qualify: {path} is damaged ({error}); delete its directory to start again') from None
+
+
 class Journal:
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, seed: Optional[int] = None) -> None:
+        """With a seed, a step that passed with another seed must run again."""
         self.folder = folder
+        self.seed = seed
         self.path = folder / 'results.json'
-        stored = json.loads(self.path.read_text(encoding='utf-8')) if self.path.exists() else []
-        self.results = [Result(**result) for result in stored]
+        self.results = read_results(self.path)
 
     def attempts(self, step: str) -> list[Result]:
         return [result for result in self.results if result.step == step]
 
     def has_passed(self, step: str) -> bool:
         attempts = self.attempts(step)
-        return bool(attempts) and not attempts[-1].failure and not attempts[-1].is_outdated
+        return bool(attempts) and not attempts[-1].failure and self.is_current(attempts[-1])
+
+    def is_current(self, result: Result) -> bool:
+        seed_matches = self.seed in (None, result.seed) or result.step.startswith(BUILDS)
+        return seed_matches and not result.is_outdated
 
     def describe(self, step: str) -> str:
         attempts = self.attempts(step)
@@ -48,7 +68,7 @@ class Journal:
         last = attempts[-1]
         if last.failure:
             return f'FAILED: {last.failure}'
-        if last.is_outdated:
+        if not self.is_current(last):
             return 'must run again'
         failures = sum(1 for attempt in attempts if attempt.failure)
         return f'passed in {last.seconds} s' + (f' (failed attempts: {failures})' if failures else '')

@@ -23,7 +23,7 @@ CEPH_CRASH = "Ceph's own crash: "
 class Runner:
     def __init__(self, context: Context, installer: Optional[Installer], jobs: int, load: Optional[LoadLimit]) -> None:
         self.context = context
-        self.journal = Journal(context.folder)
+        self.journal = Journal(context.folder, context.seed)
         self.installer = installer
         self.jobs = jobs
         self.load = load

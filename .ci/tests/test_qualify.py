@@ -94,6 +94,24 @@ class QualifyTests(CommandTests):
 
         self.assertEqual(['a'] * 4, self.read())
 
+    def test_another_seed_repeats_the_tests_but_not_the_build(self) -> None:
+        rows = "step('packages/build'), step('a'), step('b')"
+        self.qualify(0, rows, '--seed', '1')
+        self.qualify(0, rows, '--seed', '2', 'a')
+        self.assertIn('b: must run again', self.qualify(0, rows, '--list'))
+        self.qualify(0, rows)
+
+        self.assertEqual(['packages/build', 'a', 'b', 'a', 'b'], self.read())
+
+    def test_damaged_results_are_reported_and_kept(self) -> None:
+        path = self.folder / f'artifacts/qualify/campaign-{checkout.revision(self.folder)}/results.json'
+        path.parent.mkdir(parents=True)
+        for text in ('', '{}', '[{"step": "a"}]'):
+            path.write_text(text)
+
+            self.assertRegex(self.qualify(1, "step('a')"), r'\Aqualify: .*results.json is damaged .*\n\Z')
+            self.assertEqual(text, path.read_text())
+
     def test_a_change_to_the_sources_stops_the_run(self) -> None:
         self.assertIn('the checkout changed during a', self.qualify(1, "step('a', 'touch source')"))
 
