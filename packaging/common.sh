@@ -4,6 +4,8 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 export SOURCE_DATE_EPOCH
+# Makes every restore and build import RuntimeVersion.targets.
+export MGRP_PACKAGING=true
 
 # shellcheck disable=SC2034 # The scripts that include this file use it.
 declare -A rid=([amd64]=linux-x64 [arm64]=linux-arm64)
