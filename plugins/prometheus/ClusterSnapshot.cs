@@ -39,13 +39,17 @@ internal sealed record ClusterSnapshot(
             return null;
         }
 
+        // Requests that are sent together need fewer thread switches, here and in the manager.
+        var roots = await Task.WhenAll(Names.Select(name => ReadAsync(host, name, cancellationToken)));
         Dictionary<string, JsonElement> documents = [], mirrors = [];
-        foreach (var name in Names)
+        for (var i = 0; i < Names.Length; i++)
         {
-            if ((documents[name] = await ReadAsync(host, name, cancellationToken)).ValueKind == JsonValueKind.Undefined)
+            if (roots[i].ValueKind == JsonValueKind.Undefined)
             {
                 return null;
             }
+
+            documents[Names[i]] = roots[i];
         }
 
         try

@@ -132,6 +132,13 @@ public sealed class PrometheusModule : MgrModule
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>
+    /// Waking this process and the manager costs more than a poll does. All loops wait for a multiple of their period on the timers' own
+    /// clock, so that they share one wake-up.
+    /// </summary>
+    private static TimeSpan UntilNext(TimeSpan period) =>
+        period - TimeSpan.FromMilliseconds(Environment.TickCount64 % (long)period.TotalMilliseconds);
+
     private static Task LinkAsync(HttpContext context, string root)
     {
         context.Response.ContentType = "text/html; charset=utf-8";
@@ -160,12 +167,12 @@ public sealed class PrometheusModule : MgrModule
         }
     }
 
-    private async Task RepeatAsync(TimeSpan pause, Func<Task> step, CancellationToken cancellationToken)
+    private async Task RepeatAsync(TimeSpan period, Func<Task> step, CancellationToken cancellationToken)
     {
         while (true)
         {
             await TryAsync(step);
-            await Task.Delay(pause, Host.Time, cancellationToken);
+            await Task.Delay(UntilNext(period), Host.Time, cancellationToken);
         }
     }
 
@@ -182,7 +189,7 @@ public sealed class PrometheusModule : MgrModule
         {
             var changed = Volatile.Read(ref _settingsChanged).Task;
             await TryAsync(() => ListenAsync(listener, cancellationToken));
-            await changed.WaitAsync(listener.Uri is null ? Beat : 5 * Beat, Host.Time, cancellationToken)
+            await changed.WaitAsync(UntilNext(listener.Uri is null ? Beat : 5 * Beat), Host.Time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
         }
