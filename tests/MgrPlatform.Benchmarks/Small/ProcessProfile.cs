@@ -10,6 +10,9 @@ internal sealed record ProcessProfile(int Id, string Name, double CpuSeconds, do
 {
     private const string ModuleVariable = "MGRP_MODULE=";
 
+    /// <summary>The part of the PSS that the kernel cannot reclaim without swap: anonymous and shared memory.</summary>
+    public double DirtyMib => MemoryMib - FileMib;
+
     public static List<ProcessProfile> ReadAll(ProcessTree tree) => [.. tree.Members().Select(TryRead).OfType<ProcessProfile>()];
 
     /// <param name="earlier">The processes, <paramref name="minutes"/> before this one was read.</param>

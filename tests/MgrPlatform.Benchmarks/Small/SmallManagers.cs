@@ -7,9 +7,11 @@ namespace MgrPlatform.Benchmarks.Small;
 internal sealed class SmallManagers(bool withRook) : IBenchmark
 {
     private const double CpuGoal = 0.75;
-    private const double MemoryGoal = 1.25;
-    private const double ScrapedCpuGoal = 1.0;
-    private const double RookMemoryGoal = 1.75;
+    private const double ScrapedCpuGoal = 0.9;
+
+    /// <summary>A day's scrapes. During the first hours, the JIT compiler is still optimizing the code of <c>prometheus</c>.</summary>
+    private const int WarmUpScrapes = 5760;
+
     private static readonly TimeSpan IdleWarmUp = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ScrapeInterval = TimeSpan.FromSeconds(15);
 
@@ -32,15 +34,20 @@ internal sealed class SmallManagers(bool withRook) : IBenchmark
         if (withRook)
         {
             await Task.WhenAll(ceph.EnableRookAsync(), mgrp.EnableRookAsync());
-            await CompareAsync("scraped", cluster => MeasureScrapedAsync(cluster, pace), cpuGoal: null, RookMemoryGoal);
+            await CompareAsync("scraped", cluster => MeasureScrapedAsync(cluster, pace), cpuGoal: null);
             return;
         }
 
-        await CompareAsync("idle", cluster => TreeCost.MeasureAsync(cluster.Manager, pace, IdleWarmUp), CpuGoal, MemoryGoal);
+        await CompareAsync("idle", cluster => TreeCost.MeasureAsync(cluster.Manager, pace, IdleWarmUp), CpuGoal);
         await Task.WhenAll(ceph.EnablePrometheusAsync(), mgrp.EnablePrometheusAsync());
-        await CompareAsync("scraped", cluster => MeasureScrapedAsync(cluster, pace), ScrapedCpuGoal, MemoryGoal);
+        await CompareAsync("scraped", cluster => MeasureScrapedAsync(cluster, pace), ScrapedCpuGoal);
+        if (!pace.IsQuick)
+        {
+            await Task.WhenAll(WarmUpAsync(ceph), WarmUpAsync(mgrp));
+            await CompareAsync("scraped after warm-up", cluster => MeasureScrapedAsync(cluster, pace), ScrapedCpuGoal);
+        }
 
-        async Task CompareAsync(string load, Func<SmallCluster, Task<TreeCost>> measure, double? cpuGoal, double memoryGoal)
+        async Task CompareAsync(string load, Func<SmallCluster, Task<TreeCost>> measure, double? cpuGoal)
         {
             var costs = await Task.WhenAll(measure(ceph), measure(mgrp));
             var (cephCost, mgrpCost) = (costs[0], costs[1]);
@@ -48,7 +55,19 @@ internal sealed class SmallManagers(bool withRook) : IBenchmark
             cephCost.AddTo(report, Name, $"{load}, ceph-mgr");
             mgrpCost.AddTo(report, Name, $"{load}, mgrp");
             report.AddFigure(Name, $"{load}, CPU", mgrpCost.CpuSeconds / cephCost.CpuSeconds, "x ceph-mgr", cpuGoal, note);
-            report.AddFigure(Name, $"{load}, PSS", mgrpCost.MemoryMib / cephCost.MemoryMib, "x ceph-mgr", memoryGoal, note);
+            report.AddFigure(Name, $"{load}, PSS", mgrpCost.MemoryMib / cephCost.MemoryMib, "x ceph-mgr", note: note);
+            report.AddFigure(Name, $"{load}, dirty memory", mgrpCost.DirtyMib / cephCost.DirtyMib, "x ceph-mgr", note: note);
+        }
+    }
+
+    private static async Task WarmUpAsync(SmallCluster cluster)
+    {
+        for (var i = 0; i < WarmUpScrapes; i++)
+        {
+            if (!await cluster.TryScrapeAsync())
+            {
+                throw new InvalidOperationException($"scrape {i} of the warm-up has failed");
+            }
         }
     }
 

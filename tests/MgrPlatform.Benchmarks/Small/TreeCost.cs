@@ -8,6 +8,7 @@ internal sealed class TreeCost
 {
     private readonly Resource _cpu = new("CPU", "s/min");
     private readonly Resource _memory = new("PSS", "MiB");
+    private readonly Resource _dirty = new("dirty memory", "MiB");
     private readonly Resource _switches = new("context switches", "/min");
     private List<ProcessProfile> _atStart = [];
     private List<ProcessProfile> _atEnd = [];
@@ -16,6 +17,8 @@ internal sealed class TreeCost
     public double CpuSeconds => _cpu.Total.P50;
 
     public double MemoryMib => _memory.Total.P50;
+
+    public double DirtyMib => _dirty.Total.P50;
 
     public static async Task<TreeCost> MeasureAsync(ProcessTree tree, Pace pace, TimeSpan warmUp)
     {
@@ -30,15 +33,16 @@ internal sealed class TreeCost
             cost._cpu.Add((tree.OwnCpuSeconds() - ownCpu) / minutes, (tree.CpuSeconds() - cpu) / minutes);
             cost._switches.Add(Since(ownSwitches, tree.OwnContextSwitches()) / minutes, Since(switches, tree.ContextSwitches()) / minutes);
             cost._memory.Add(tree.OwnMemoryMib(), tree.MemoryMib());
+            cost._atEnd = ProcessProfile.ReadAll(tree);
+            cost._dirty.Add(cost._atEnd[0].DirtyMib, cost._atEnd.Sum(static process => process.DirtyMib));
         }
 
-        cost._atEnd = ProcessProfile.ReadAll(tree);
         return cost;
     }
 
     public void AddTo(Report report, string benchmark, string @case)
     {
-        foreach (var resource in (Resource[])[_cpu, _memory, _switches])
+        foreach (var resource in (Resource[])[_cpu, _memory, _dirty, _switches])
         {
             var note = FormattableString.Invariant($"own process {resource.Own.P50:0.###}, children {resource.Children.P50:0.###}");
             report.Add(benchmark, $"{@case}, {resource.Name}", resource.Total, resource.Unit, note: note);
