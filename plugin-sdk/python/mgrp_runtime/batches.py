@@ -32,12 +32,22 @@ _MOST_BATCHES = 1024
 
 _TABLE = ("get_counter_table", "", "")
 _AVERAGE = 4
-_SAMPLE_FORMATS = {2: struct.Struct("=dQ"), 3: struct.Struct("=dQQ")}
+_FIELDS_OF_AN_AVERAGE = 3
+_unpack_values = struct.Struct("=dQ").iter_unpack
+_unpack_averages = struct.Struct("=dQQ").iter_unpack
 
 
 def read_counter_table(request: Request) -> tuple[list[dict[str, Any]], Sequence[int]]:
     with open(request("get_counter_table", {})["path"], "rb") as file:
         return json.loads(file.readline()), memoryview(file.read()).cast("Q")
+
+
+def _resolve_bases(daemons: dict[str, Any]) -> None:
+    """A compact entry names the daemon that it differs from. It becomes a tuple of that daemon's metadata and the differences."""
+    for daemon, entry in daemons.items():
+        if isinstance(entry, list):
+            base, differences = entry
+            daemons[daemon] = (daemons[base], differences)
 
 
 class _Layout:
@@ -85,6 +95,9 @@ class Batches(threading.local):
     def texts(self, method: str, service: str, daemon: str) -> Optional[dict[str, str]]:
         """The result of `get_metadata` or `get_daemon_status`."""
         found = self._find((method, service, ""), daemon)
+        if isinstance(found, tuple):
+            base, differences = found
+            return {**base, **differences}
         return None if found is None else dict(found)
 
     def samples(self, service: str, daemon: str, path: str) -> Optional[list[list[Any]]]:
@@ -92,7 +105,10 @@ class Batches(threading.local):
         if found is None:
             return None
         packed = binascii.a2b_base64(found)
-        return list(map(list, _SAMPLE_FORMATS[packed[0]].iter_unpack(packed[1:])))
+        # Unpacking into a list display is faster than calling list() for each sample.
+        if packed[0] == _FIELDS_OF_AN_AVERAGE:
+            return [[when, total, count] for when, total, count in _unpack_averages(packed[1:])]
+        return [[when, value] for when, value in _unpack_values(packed[1:])]
 
     def latest(self, service: str, daemon: str, path: str) -> Optional[list[Any]]:
         """The newest sample, or an empty list for a counter that the daemon does not have."""
@@ -145,8 +161,12 @@ class Batches(threading.local):
         params = {"type": service, "id": daemon, "all": True}
         if method == "get_counter":
             params["path"] = path
+        elif method == "get_metadata":
+            params["compact"] = True
         result = self._request(method, params)
         daemons: dict[Any, Any] = read_json(result["path"]) if "path" in result else result.get("daemons", {})
+        if method == "get_metadata":
+            _resolve_bases(daemons)
         return daemons
 
     def _fetch_table(self) -> dict[Any, Any]:

@@ -71,6 +71,9 @@ class Documents:
     def get(self, method: str, params: "Dict[str, Any]", key: "Any", mutable: bool) -> "Any":
         private = mutable or not self._shared
         kept = self._kept.get(key)
+        previous_version, previous_value, previous_copy = kept or (0, None, None)
+        if previous_value is None and previous_copy is None:
+            kept = None  # Only its version was recorded.
         for _ in range(4):
             if kept is not None:
                 more = dict(params, have=kept[0])
@@ -99,6 +102,10 @@ class Documents:
                     self._kept.pop(key, None)
                 return value
             if not version:
+                return value
+            if path is not None and not self._shared and previous_copy is None and version != previous_version:
+                # Copying a large document pays only for a module that reads one version twice, and this one has not done so yet.
+                self._keep(key, (version, None, None))
                 return value
             fresh = (version, None, marshal.dumps(value)) if private and not self._shared else (version, value, None)
             self._keep(key, fresh)

@@ -96,6 +96,19 @@ class BatchesTest(unittest.TestCase):
         self.read_latest()
         self.assertEqual(self.channel.calls, 7 * 4 + 1)
 
+    def test_compact_metadata_is_expanded_into_a_copy_for_each_caller(self) -> None:
+        def request(method: str, params: Any) -> Any:
+            self.assertTrue(params["compact"])
+            return {"daemons": {"0": {"hostname": "a", "os": "Linux"}, "1": ["0", {"hostname": "b"}], "2": ["0", {}]}}
+
+        batches = Batches(request, lambda: self.now)
+        for osd in OSDS:
+            batches.texts("get_metadata", "osd", osd)
+        for osd, hostname in 2 * [("0", "a"), ("1", "b"), ("2", "a")]:
+            metadata = batches.texts("get_metadata", "osd", osd) or {}
+            self.assertEqual(list(metadata.items()), [("hostname", hostname), ("os", "Linux")])
+            metadata.clear()
+
     def test_polling_a_few_daemons_always_asks_the_host(self) -> None:
         for self.channel.writes in range(50):
             self.assertEqual(self.host.samples("osd", "0", "osd.op_w")[-1], [2.5, self.channel.writes])

@@ -82,6 +82,19 @@ class DocumentsTest(unittest.TestCase):
             mine["osds"].clear()
         self.assertEqual(self.host.asked, [None, 1, 1])
 
+    def test_a_large_private_document_is_cached_once_a_version_was_read_twice(self):
+        documents = Documents(self.host.request, shared=False)
+        with tempfile.TemporaryDirectory() as folder:
+            self.host.path = os.path.join(folder, "osd_map.json")
+            for version in (1, 2, 2, 2, 3, 3):
+                self.host.version = version
+                with open(self.host.path, "w") as file:
+                    json.dump({"epoch": version}, file)
+                mine = get(documents)
+                self.assertEqual(mine, {"epoch": version})
+                mine.clear()
+        self.assertEqual(self.host.asked, [None, None, None, 2, 2, 3])
+
     def test_a_file_that_was_replaced_meanwhile_is_asked_for_again(self):
         documents = Documents(self.host.request, shared=True)
         self.host.vanishing = 2

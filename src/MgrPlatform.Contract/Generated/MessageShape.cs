@@ -29,7 +29,7 @@ public sealed partial class MessageShape
         ["get_daemon_status.params"] = ["type", "id", "all"],
         ["get_fix_reviews.params"] = ["fixes", "thorough"],
         ["get_fix_reviews.params.fixes"] = ["script", "kind", "moves_data", "restores_io", "upmaps", "is_paced", "rebuilds"],
-        ["get_metadata.params"] = ["type", "id", "all"],
+        ["get_metadata.params"] = ["type", "id", "all", "compact"],
         ["get_module_option.params"] = ["module", "name"],
         ["get_perf_schema.params"] = ["type", "id"],
         ["get_placement.params"] = ["pool", "seed", "first", "epoch", "draft"],

@@ -55,8 +55,12 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
         newest.CopyTo(values);
         for (var age = 0; age < samples.Length; age++)
         {
+            if (age > 0)
+            {
+                CounterDelta.StepBack(_deltas[age - 1], values, offset);
+            }
+
             samples[^(age + 1)] = Sample(_readings - 1 - age, values);
-            CounterDelta.StepBack(_deltas[age], values, offset);
         }
 
         return samples;

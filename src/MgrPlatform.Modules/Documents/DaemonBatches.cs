@@ -14,13 +14,35 @@ internal static class DaemonBatches
         json.WriteStartObject();
         foreach (var daemon in daemons)
         {
-            json.WriteStartObject(daemon.Key.Id);
-            foreach (var (key, value) in textsOf(daemon))
-            {
-                json.WriteString(key, value);
-            }
+            json.WritePropertyName(daemon.Key.Id);
+            WriteTexts(json, textsOf(daemon));
+        }
 
-            json.WriteEndObject();
+        json.WriteEndObject();
+    });
+
+    /// <summary>Daemons share much of their metadata, so a daemon with the keys of an earlier one lists only what differs.</summary>
+    public static ReadOnlyMemory<byte> CompactMetadata(IEnumerable<DaemonState> daemons) => JsonBytes.Write(json =>
+    {
+        // OSDs with a DB device have more keys than others, and each kind needs its own base.
+        Dictionary<int, (string Id, KeyValuePair<string, string>[] Texts)> basesByCount = [];
+        json.WriteStartObject();
+        foreach (var daemon in daemons)
+        {
+            var metadata = daemon.Metadata;
+            json.WritePropertyName(daemon.Key.Id);
+            if (basesByCount.TryGetValue(metadata.Count, out var known) && FindDifferences(known.Texts, metadata) is { } differences)
+            {
+                json.WriteStartArray();
+                json.WriteStringValue(known.Id);
+                WriteTexts(json, differences);
+                json.WriteEndArray();
+            }
+            else
+            {
+                basesByCount[metadata.Count] = (daemon.Key.Id, [.. metadata]);
+                WriteTexts(json, metadata);
+            }
         }
 
         json.WriteEndObject();
@@ -38,6 +60,40 @@ internal static class DaemonBatches
 
         json.WriteEndObject();
     });
+
+    /// <returns>Null unless both have the same keys in the same order.</returns>
+    private static List<KeyValuePair<string, string>>? FindDifferences(
+        KeyValuePair<string, string>[] known, IReadOnlyDictionary<string, string> texts)
+    {
+        List<KeyValuePair<string, string>> differences = [];
+        var index = 0;
+        foreach (var text in texts)
+        {
+            var (key, value) = known[index++];
+            if (text.Key != key)
+            {
+                return null;
+            }
+
+            if (text.Value != value)
+            {
+                differences.Add(text);
+            }
+        }
+
+        return differences;
+    }
+
+    private static void WriteTexts(Utf8JsonWriter json, IEnumerable<KeyValuePair<string, string>> texts)
+    {
+        json.WriteStartObject();
+        foreach (var (key, value) in texts)
+        {
+            json.WriteString(key, value);
+        }
+
+        json.WriteEndObject();
+    }
 
     private static void WriteSamples(Utf8JsonWriter json, string id, CounterSample[] samples, bool isAverage)
     {

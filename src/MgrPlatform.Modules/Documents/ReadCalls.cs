@@ -249,7 +249,10 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         var recorded = FindRecordedDaemons("metadata");
         if (Flag(parameters, "all"))
         {
-            return WriteBatch(DaemonBatches.Texts(OfType(parameters, recorded), static daemon => daemon.Metadata));
+            var daemons = OfType(parameters, recorded);
+            return WriteBatch(Flag(parameters, "compact")
+                ? DaemonBatches.CompactMetadata(daemons)
+                : DaemonBatches.Texts(daemons, static daemon => daemon.Metadata));
         }
 
         var key = Key(parameters);
