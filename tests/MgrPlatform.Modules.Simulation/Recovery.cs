@@ -64,11 +64,40 @@ internal sealed class Recovery(World world, Operator person)
         await CheckModulesAsync(term, "an unexplained hang");
     }
 
+    /// <summary>A write from <c>serve</c> waits for the monitors, so no other run of the module can start until they return.</summary>
+    public async Task CheckPendingWriteAsync(string module)
+    {
+        if (world.IsSidecar || world.Monitors.Active is not { } term || FindStarted(module) is not { } writer)
+        {
+            return;
+        }
+
+        world.Monitors.Outage.Begin();
+        _ = writer.CallHostAsync("set_store", new { key = "note", value = $"0@{writer.Id}" });
+        await world.Time.AdvanceAsync(1);
+        person.Publish(world.Wanted[module]);
+        await world.Time.AdvanceAsync(SettleSeconds);
+        History.Require(FindStarted(module) is not null, "a reload stops a module for the rest of a monitor outage", module);
+        if (world.OneIn(2))
+        {
+            writer.Crash();
+            await world.Time.AdvanceAsync(60);
+            var reason = StatusOf(term, module)?.Reason ?? "";
+            History.Require(reason.Contains("monitors", StringComparison.Ordinal), "a wait for the monitors is not reported", reason);
+        }
+
+        var obstacles = RemoveObstacles();
+        await world.Time.AdvanceAsync(60);
+        await CheckModulesAsync(term, obstacles);
+    }
+
     private static ModuleStatus? StatusOf(Term term, string module) => term.Host.FindAgent(module)?.Status();
 
     /// <summary>It has used up its restarts by its own fault, so it rightly waits for an operator.</summary>
     private static bool HasGivenUp(Term term, string module) => StatusOf(term, module) is { State: ModuleState.Failed, BlockedBy: "" }
         && term.OwnFaults.Count(name => name == module) > term.Host.Options.Restarts.Restarts;
+
+    private SimulatedRunner? FindStarted(string module) => world.Runners.Find(runner => runner.Code.Name == module && runner.HasStarted);
 
     private bool IsSettled(Term term) => world.Time.Now - term.ActiveSince > TimeSpan.FromMinutes(1);
 

@@ -67,6 +67,7 @@ internal sealed class Scenario(World world)
             await new Recovery(world, _operator).CheckUnexplainedHangAsync("sender");
         }
 
+        await new Recovery(world, _operator).CheckPendingWriteAsync(Recovery.IndependentModule);
         foreach (var manager in world.Managers)
         {
             manager.IsFinished = true;

@@ -226,7 +226,7 @@ internal sealed class ModuleCommands(
             { BlockedBy.Length: > 0 } => $"blocked: {status.BlockedBy}",
             { ReloadProblem.Length: > 0 } => $"not reloaded: {status.ReloadProblem}",
             { State: ModuleState.Disabled, Reason.Length: > 0 } => $"would not run: {status.Reason}",
-            { State: ModuleState.Running or ModuleState.Disabled } => status.LastError,
+            { State: ModuleState.Running or ModuleState.Disabled, Reason: "" } => status.LastError,
             _ => status.Reason,
         };
         text = text.ReplaceLineEndings(" ");

@@ -44,6 +44,12 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public PendingWrites Writes { get; } = new();
 
+    /// <summary>A manager's store is in the monitors, and a sidecar has its own.</summary>
+    public bool CanReachStore => _env.Options.IsSidecar || _env.Backend.HasMonitorSession;
+
+    /// <summary>A write is waiting for the end of a monitor outage, and so must the next run.</summary>
+    public bool HasStalledWrite => !Writes.WhenDone.IsCompleted && !CanReachStore;
+
     public CallGate Gate { get; }
 
     public KeptPorts Ports { get; }
@@ -122,6 +128,11 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         var (state, reason) = standing.IsReportedAsFailed
             ? (ModuleState.Failed, $"{standing.BlockedBy!.Text}; it is retried automatically")
             : (standing.State, standing.Reason);
+        if (state is ModuleState.Starting or ModuleState.Running && Current is not { IsOpen: true } && HasStalledWrite)
+        {
+            reason = "it starts to work when the monitors have confirmed the last write of its previous run";
+        }
+
         var plugin = Plugin;
         var run = Loaded;
         var (error, time) = Account.LastError;

@@ -19,6 +19,8 @@ internal sealed class ObstacleFinder(HostEnvironment env)
     private static readonly string[] StorageChecks =
         ["PG_AVAILABILITY", "OSD_ROOT_DOWN", "OSD_FULL", "POOL_FULL", "MDS_ALL_DOWN", "FS_DEGRADED"];
 
+    public static Obstacle NoMonitors { get; } = new("the monitors cannot be reached");
+
     /// <summary>Null for other errors, which may be about the module's own files.</summary>
     public static Obstacle? OfDiskError(Exception error) => error switch
     {
@@ -37,7 +39,7 @@ internal sealed class ObstacleFinder(HostEnvironment env)
 
         if (!env.Backend.HasMonitorSession)
         {
-            return new Obstacle("the monitors cannot be reached");
+            return NoMonitors;
         }
 
         return (usesStorage ? FindInStorage() : null)

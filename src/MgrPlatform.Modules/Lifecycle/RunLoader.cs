@@ -110,8 +110,14 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
         // The manifest can change between the machine's decision and this load.
         var hasOtherRole = order.Role != ModuleRole.Active && order.Role != ModuleAgent.StandbyRoleOf(plugin);
         var veto = hasOtherRole ? ModuleInput.Unload.OtherStandbyMode.Reason : shared.Launcher.FindVeto(plugin);
-        return veto is null ? null : Blocked(new Obstacle(veto), veto);
+        return veto is null ? FindWhyPredecessorStays() : Blocked(new Obstacle(veto), veto);
     }
+
+    /// <summary>A working run must not be stopped for one that cannot start until a monitor outage is over.</summary>
+    private ModuleInput.RunNotStarted? FindWhyPredecessorStays() =>
+        HasPredecessor && agent.Current is { IsOpen: true } && agent.HasStalledWrite
+            ? Blocked(ObstacleFinder.NoMonitors, "the running code has an unconfirmed write to its store or options")
+            : null;
 
     private ModuleInput.RunNotStarted Blocked(Obstacle obstacle, string reason) =>
         new(order.Run, ModuleText.OneLine(reason), IsPermanent: false) { Obstacle = obstacle };
@@ -124,9 +130,7 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
             Changes = new RunChanges(agent, order.Run, HasPredecessor)
             {
                 EarlierFence = shared.Clients.WhenFenced(agent.Name),
-
-                // A sidecar has its own store.
-                CanReachMonitors = () => shared.Env.Options.IsSidecar || shared.Env.Backend.HasMonitorSession,
+                CanReachMonitors = () => agent.CanReachStore,
             },
         };
         _confinement = IsDebugged ? null : shared.Sandboxes.Plan(plugin, agent.Log, agent.Account);
@@ -156,6 +160,12 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
         if (!declarations.CanRun && !declarations.RunsAnyway && !isImportOnly)
         {
             return new ModuleInput.RunUnable(order.Run, declarations.Reason);
+        }
+
+        // The outage or the write may have begun during the load.
+        if (FindWhyPredecessorStays() is { } refusal)
+        {
+            return refusal;
         }
 
         foreach (var warning in declarations.Warnings.Concat(declarations.Notes))
