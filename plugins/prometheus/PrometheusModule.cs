@@ -19,6 +19,7 @@ public sealed class PrometheusModule : MgrModule
     private static readonly TimeSpan Beat = TimeSpan.FromSeconds(1);
 
     private TaskCompletionSource _settingsChanged = NewSignal();
+    private volatile HealthHistory? _unsavedHistory;
 
     // No run follows that clients could reconnect to, so waiting for their next requests would only delay the stop.
     private volatile bool _isLastRun;
@@ -59,7 +60,9 @@ public sealed class PrometheusModule : MgrModule
     private bool WithCounters =>
         Host.Options.Find("exclude_perf_counters") is null ? ClusterSnapshot.MajorOf(Host.Identity) < 18 : !ExcludePerfCounters;
 
-    private HealthHistory History => HealthHistory.Parse(Host.Store.Get(HealthHistory.Key));
+    private HealthHistory History => _unsavedHistory ?? StoredHistory;
+
+    private HealthHistory StoredHistory => HealthHistory.Parse(Host.Store.Get(HealthHistory.Key));
 
     [ModuleCommand("prometheus file_sd_config", Permission = "r", Description = "List the managers for Prometheus' file_sd_configs")]
     public async Task<string> ListTargetsAsync(CancellationToken cancellationToken)
@@ -80,6 +83,7 @@ public sealed class PrometheusModule : MgrModule
     public async Task<string> ClearHistoryAsync(CancellationToken cancellationToken)
     {
         await Host.Store.SetAsync(HealthHistory.Key, "{}", cancellationToken);
+        _unsavedHistory = null;
         return "healthcheck history cleared";
     }
 
@@ -210,12 +214,25 @@ public sealed class PrometheusModule : MgrModule
     private async Task KeepHistoryAsync(CancellationToken cancellationToken)
     {
         var health = await ClusterSnapshot.ReadAsync(Host, "health", cancellationToken);
-        var before = History;
-        var now = before.With(health, Host.Time.GetUtcNow(), HealthcheckHistoryMaxEntries);
-        if (health.ValueKind == JsonValueKind.Object && !now.Checks.SequenceEqual(before.Checks))
+        if (health.ValueKind != JsonValueKind.Object)
+        {
+            return;
+        }
+
+        var now = History.With(health, Host.Time.GetUtcNow(), HealthcheckHistoryMaxEntries);
+        if (health.At("checks").At("MGR_MONITORS_UNREACHABLE").ValueKind == JsonValueKind.Object)
+        {
+            // A write would wait for the monitors, and the manager could not reload or restart this module until they return.
+            _unsavedHistory = now;
+            return;
+        }
+
+        if (!now.Checks.SequenceEqual(StoredHistory.Checks))
         {
             await Host.Store.SetAsync(HealthHistory.Key, now.ToJson(), cancellationToken);
         }
+
+        _unsavedHistory = null;
     }
 
     private async Task ReplyAsync(HttpContext context, Exporter exporter)

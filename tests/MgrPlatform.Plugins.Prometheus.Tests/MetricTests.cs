@@ -125,6 +125,28 @@ public sealed class MetricTests
     }
 
     [Fact]
+    public async Task The_history_of_a_monitor_outage_is_stored_only_after_it()
+    {
+        const string Code = "MGR_MONITORS_UNREACHABLE";
+        await using var exporter = await ExporterFixture.StartAsync(static setup =>
+            setup.Documents["health"] = $$"""{"status": "HEALTH_ERR", "checks": {"{{Code}}": {"severity": "HEALTH_ERR"} } }""");
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        while (!(await exporter.Host.CommandAsync("healthcheck history ls")).Output.Contains(Code, StringComparison.Ordinal))
+        {
+            timeout.Token.ThrowIfCancellationRequested();
+            await Task.Yield();
+        }
+
+        Assert.DoesNotContain(HealthHistory.Key, exporter.Host.Store.Keys);
+
+        exporter.Host.SetDocument("health", """{"status": "HEALTH_OK", "checks": {}}""");
+        await exporter.Host.UntilAsync(static host => host.Store.ContainsKey(HealthHistory.Key));
+
+        var check = HealthHistory.Parse(exporter.Host.Store[HealthHistory.Key]).Checks[Code];
+        Assert.Equal((1L, false), (check.Count, check.Active));
+    }
+
+    [Fact]
     public async Task The_history_is_listed_as_a_table_or_as_JSON()
     {
         const string Stored = """{"A":{"name":"A","severity":"HEALTH_WARN","first_seen":0,"last_seen":60,"count":2,"active":false}}""";
