@@ -44,6 +44,7 @@ internal sealed class ClientSource : IClusterSource
     private IDisposable? _listening;
     private AlignedTimer? _timer;
     private volatile bool _areMonitorsSilent;
+    private volatile bool _isDigestLate;
     private TimeSpan _sinceNotified;
     private bool _showsOutage;
     private string? _shownRefusal;
@@ -62,7 +63,10 @@ internal sealed class ClientSource : IClusterSource
         _descriptions = new DescriptionCache(_commands.SendAsync, new TargetVersions(view.State).Find, () => HasMonitorSession, time);
         var daemons = new FetchedDaemons(view, backend, _commands.QueryAsync);
         _statistics = new FetchedStatistics(view, () => _commands.QueryAsync(new JsonObject { ["prefix"] = "pg getmap" }), time);
-        _metadata = new PacedFetch("the daemons' metadata", daemons.FetchMetadataAsync, time);
+        _metadata = new PacedFetch("the daemons' metadata", daemons.FetchMetadataAsync, time)
+        {
+            AreMonitorsMissing = () => !HasMonitorSession || _isDigestLate,
+        };
         _devices = new PacedFetch("the devices", daemons.FetchDevicesAsync, time) { IsManagerExpected = view.IsManagerExpected };
         _probe = new MonitorProbeDocument(view.State, client.Monitors.ProbeAsync);
         _health = new SidecarHealth(view.State, backend, () => StaleReason);
@@ -200,6 +204,7 @@ internal sealed class ClientSource : IClusterSource
         if (happened is MonitorEvent.DigestArrived)
         {
             _areMonitorsSilent = false;
+            _isDigestLate = false;
             _showsOutage = false;
             watch.OnDigest();
             _health.Publish();
@@ -220,6 +225,7 @@ internal sealed class ClientSource : IClusterSource
         if (_hasDigest.Task.IsCompleted)
         {
             watch.OnTick(TickPeriod);
+            _isDigestLate = watch.IsDigestLate;
             if (_showsOutage && !HasMonitorSession && _client.Monitors.Refusal != _shownRefusal)
             {
                 ShowOutage();

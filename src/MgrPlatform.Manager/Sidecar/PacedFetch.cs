@@ -8,9 +8,12 @@ internal sealed class PacedFetch(string what, Func<Task> fetch, TimeProvider tim
 {
     private static readonly TimeSpan RestartTimeout = TimeSpan.FromSeconds(20); // Below the default deadline of a module's command.
     private static readonly TimeSpan RestartPoll = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan OutageGrace = TimeSpan.FromSeconds(3); // Enough to reconnect to another monitor.
+    private static readonly TimeSpan OutagePoll = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _lock = new();
     private Task? _fetching;
+    private volatile Task? _overdue;
     private long _finished;
     private volatile CommandException? _failure;
     private volatile bool _hasData;
@@ -18,17 +21,31 @@ internal sealed class PacedFetch(string what, Func<Task> fetch, TimeProvider tim
     /// <summary>Whether a manager should soon have the data. The first fetch then waits for it.</summary>
     public Func<bool> IsManagerExpected { get; init; } = static () => false;
 
-    /// <summary>Why the last fetch failed, or null.</summary>
-    public string? Problem => _failure is { } failure ? $"cannot fetch {what}: {failure.Message}" : null;
+    /// <summary>Whether the fetch needs monitors that seem to be down. Readers then do not wait for its timeout.</summary>
+    public Func<bool> AreMonitorsMissing { get; init; } = static () => false;
+
+    /// <summary>Why readers get earlier data, or null.</summary>
+    public string? Problem
+    {
+        get
+        {
+            var reason = _overdue is { IsCompleted: false } ? "the monitors do not respond" : _failure?.Message;
+            return reason is null ? null : $"cannot fetch {what}: {reason}";
+        }
+    }
 
     /// <summary>After a failure, readers get the earlier data.</summary>
     /// <exception cref="PluginSdk.ModuleCallException">There is no data at all.</exception>
     public async Task RefreshAsync(TimeSpan interval, CancellationToken cancellationToken)
     {
         var fetching = Start(interval);
-        if (!_hasData || _failure is null) // Otherwise every read during an outage would wait for a timeout.
+        if (!_hasData)
         {
             await fetching.WaitAsync(cancellationToken);
+        }
+        else if (Problem is null) // Otherwise every read during an outage would wait for a timeout.
+        {
+            await WaitUnlessOutageAsync(fetching, cancellationToken);
         }
 
         if (_failure is { } failure && !_hasData)
@@ -44,6 +61,23 @@ internal sealed class PacedFetch(string what, Func<Task> fetch, TimeProvider tim
         {
             _ = Start(interval);
         }
+    }
+
+    private async Task WaitUnlessOutageAsync(Task fetching, CancellationToken cancellationToken)
+    {
+        for (var waited = TimeSpan.Zero; !fetching.IsCompleted; waited += OutagePoll)
+        {
+            if (waited >= OutageGrace && AreMonitorsMissing())
+            {
+                _overdue = fetching; // The data counts as stale until this fetch ends, even if the monitors return before that.
+                return;
+            }
+
+            await Task.WhenAny(fetching, Task.Delay(OutagePoll, time, cancellationToken));
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        await fetching;
     }
 
     private Task Start(TimeSpan interval)

@@ -14,6 +14,9 @@ internal sealed partial class MonitorWatch(ClusterState state, Action<MonitorEve
     private TimeSpan _silence;
     private bool _isLost;
 
+    /// <summary>An early sign of an outage, which an election can also cause.</summary>
+    public bool IsDigestLate => _silence > TermOptions.DigestTimeout(state.Config);
+
     /// <summary>A digest has arrived, and has replaced whatever this class showed.</summary>
     public void OnDigest()
     {

@@ -53,4 +53,7 @@ internal static class TermOptions
     /// </summary>
     public static TimeSpan MonitorTimeout(ConfigSnapshot config) =>
         config.Get(ManagerKeys.PingTimeout) + (6 * config.Get(ManagerKeys.DigestPeriod));
+
+    /// <summary>After this long the next digest is late. 7.5 s by default.</summary>
+    public static TimeSpan DigestTimeout(ConfigSnapshot config) => 1.5 * config.Get(ManagerKeys.DigestPeriod);
 }

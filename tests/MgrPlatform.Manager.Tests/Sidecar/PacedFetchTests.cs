@@ -49,6 +49,26 @@ public sealed class PacedFetchTests
         Assert.Equal("cannot fetch data: no manager", fetch.Problem);
     }
 
+    [Fact]
+    public async Task A_slow_fetch_is_awaited_until_the_monitors_are_missing_and_the_data_is_then_stale()
+    {
+        var checks = 0;
+        var reply = Task.CompletedTask;
+        var fetch = new PacedFetch("data", () => reply, new NoDelays()) { AreMonitorsMissing = () => ++checks == 100 };
+        await fetch.RefreshAsync(TimeSpan.Zero, Token);
+        var slow = new TaskCompletionSource();
+        reply = slow.Task;
+
+        await fetch.RefreshAsync(TimeSpan.Zero, Token);
+
+        Assert.Equal(100, checks);
+        Assert.Equal("cannot fetch data: the monitors do not respond", fetch.Problem);
+        Assert.True(fetch.RefreshAsync(TimeSpan.Zero, Token).IsCompletedSuccessfully);
+
+        slow.SetResult();
+        Assert.True(SpinWait.SpinUntil(() => fetch.Problem is null, TimeSpan.FromMinutes(1)));
+    }
+
     private sealed class NoDelays : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
