@@ -43,6 +43,15 @@ public sealed class ServiceTests
     }
 
     [Fact]
+    public async Task An_HttpClient_causes_no_note_about_ValidateOnStart()
+    {
+        await using var host = await Loading.AtLevelAsync<Scoped>(
+            "0.7", static setup => setup.ConfigureServices = static services => services.AddHttpClient());
+
+        Assert.DoesNotContain("ValidateOnStart", $"{host.Declarations["notes"]}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task ServeAsync_runs_a_BackgroundService_until_the_module_stops()
     {
         await using var host = await Loading.AtLevelAsync<Working>("0.8");

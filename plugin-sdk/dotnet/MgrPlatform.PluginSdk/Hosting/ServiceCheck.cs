@@ -30,7 +30,7 @@ internal static class ServiceCheck
             yield return $"{module.Name} calls ConfigureHttpJsonOptions, which is ignored below level 0.8.";
         }
 
-        if (!rules.HasConventions && services.Any(static service => service.ServiceType == typeof(IStartupValidator)))
+        if (!rules.HasConventions && ValidatesOnStart(services))
         {
             yield return $"{module.Name} or one of its libraries calls ValidateOnStart, which is ignored below level 0.8.";
         }
@@ -50,6 +50,12 @@ internal static class ServiceCheck
             }
         }
     }
+
+    /// <summary>AddHttpClient also calls ValidateOnStart, to initialize its metrics, but registers nothing to validate.</summary>
+    private static bool ValidatesOnStart(IServiceCollection services) =>
+        services.Any(static service => service.ServiceType == typeof(IStartupValidator))
+        && services.Any(static service =>
+            service.ServiceType.IsGenericType && service.ServiceType.GetGenericTypeDefinition() == typeof(IValidateOptions<>));
 
     /// <summary>The type of the service, or of the options that it configures.</summary>
     private static Type SubjectOf(ServiceDescriptor service) =>
