@@ -33,7 +33,8 @@ internal static class CommandInput
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new CommandLineException($"ceph: cannot read the input file: {error.Message}", ExitCode.Failure);
+            var reason = Directory.Exists(file) ? $"'{file}' is a directory" : error.Message;
+            throw new CommandLineException($"ceph: cannot read the input file: {reason}", ExitCode.Failure);
         }
     }
 }

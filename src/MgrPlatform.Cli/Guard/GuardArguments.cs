@@ -108,7 +108,7 @@ internal sealed class GuardArguments
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new CommandLineException($"cannot read '{path}': {error.Message}");
+            throw new CommandLineException($"cannot read '{path}': {(Directory.Exists(path) ? "it is a directory" : error.Message)}");
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Sandbox;
@@ -95,6 +96,13 @@ internal sealed class PackageCommands(
 
     private static async Task<PackageIndex> ReadIndexAsync(Uri place, CancellationToken cancellationToken)
     {
+        if (place.IsFile && Directory.Exists(place.LocalPath))
+        {
+            var directory = PackageLocation.Show(place);
+            throw new CommandException(
+                Errno.NotFound, $"{directory} is a directory; specify the index file, such as {Path.Combine(directory, "index.json")}");
+        }
+
         using var file = new MemoryStream();
         await PackageLocation.CopyAsync(place, file, PackageIndex.MaxBytes, cancellationToken);
         return PackageIndex.Parse(file.ToArray());
@@ -238,6 +246,11 @@ internal sealed class PackageCommands(
                 return order;
             case { Module: { } module, Url: null } when PackageContents.IsName(module):
                 return await LookUpAsync(order, cancellationToken);
+            case { Module: { Length: > 0 } invalid, Url: null }:
+                throw new CommandException(
+                    Errno.Invalid,
+                    $"'{ModuleText.Printable(invalid)}' is not a valid module name, which has lowercase letters, digits and underscores; "
+                        + "use a name that 'ceph module search' lists, or -i FILE");
             default:
                 throw new CommandException(
                     Errno.Invalid, "specify a package: -i FILE, or --url with --sha256, or a name that 'ceph module search' lists");

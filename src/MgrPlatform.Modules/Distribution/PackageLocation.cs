@@ -47,9 +47,10 @@ internal static class PackageLocation
         {
             if (uri.IsFile)
             {
+                var problem = Directory.Exists(uri.LocalPath) ? $"{Show(uri)} is a directory" : $"the file {Show(uri)} does not exist";
                 await using var file = Posix.TryStat(uri.LocalPath, followLink: true) is { IsFile: true }
                     ? File.OpenRead(uri.LocalPath)
-                    : throw new CommandException(Errno.NotFound, $"the file {Show(uri)} does not exist on host {Environment.MachineName}");
+                    : throw new CommandException(Errno.NotFound, $"{problem} on host {Environment.MachineName}");
                 await PumpAsync(file, file.Length);
                 return;
             }

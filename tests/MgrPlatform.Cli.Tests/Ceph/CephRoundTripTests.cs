@@ -110,6 +110,14 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_directory_is_refused_as_the_input_file()
+    {
+        var run = await _cluster.RunAsync("-i", ".", "config-key", "set", "k");
+
+        Assert.Equal(new ToolRun(1, "", "mgrp: ceph: cannot read the input file: '.' is a directory\n"), run);
+    }
+
+    [Fact]
     public async Task A_polling_command_gets_the_width_and_runs_once_with_period_zero()
     {
         var run = await _cluster.RunAsync("iostat", "-p", "0");

@@ -42,6 +42,17 @@ public sealed class SourceAndTrustTests
     }
 
     [Fact]
+    public async Task The_error_for_a_directory_or_an_invalid_name_has_the_value()
+    {
+        await using var host = await PackageHost.StartAsync();
+        var folder = host.Test.Folder;
+
+        await host.RefusesAsync($"module index set {folder}", null, $"is a directory; specify the index file, such as {folder}/index.json");
+        await host.RefusesAsync($"module install --url {folder} --sha256 00", null, $"{folder} is a directory");
+        await host.RefusesAsync("module install pool-growth", null, "'pool-growth' is not a valid module name");
+    }
+
+    [Fact]
     public async Task Only_packages_signed_by_a_trusted_key_can_be_installed_or_restored()
     {
         await using var host = await PackageHost.StartAsync();
