@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MgrPlatform.Client.Managers;
 using MgrPlatform.DevCluster.Daemons;
 using MgrPlatform.DevCluster.Recording;
@@ -20,6 +21,7 @@ internal sealed class OsdReporter(int osd, OsdFleet fleet)
     private static readonly TimeSpan TickJitter = TimeSpan.FromMilliseconds(100);
 
     private volatile PlayedCounters _counters = new(CounterRecording.Of("osd", $"{osd % 3}"), fleet.Options.Playback);
+    private volatile ImmutableHashSet<string> _setByUser = [];
     private volatile OsdStat _stat = OsdStat.Zero;
     private volatile int _latencyMilliseconds = -1;
     private bool _isReportRequested;
@@ -50,6 +52,7 @@ internal sealed class OsdReporter(int osd, OsdFleet fleet)
     {
         var changed = _counters.With(path, value);
         _counters = changed ?? _counters;
+        _setByUser = changed is null ? _setByUser : _setByUser.Add(path);
         RequestReport();
         return changed is not null;
     }
@@ -61,12 +64,14 @@ internal sealed class OsdReporter(int osd, OsdFleet fleet)
         fleet.Wake();
     }
 
-    /// <summary>The recorded counters, with the fleet's overrides. Safe from any thread.</summary>
+    /// <summary>The recorded counters, with the fleet's overrides for those that the user has not set. Safe from any thread.</summary>
     public IReadOnlyList<(PerfCounterType Type, PerfCounterValue Value)> ReadCounters()
     {
         var stat = _stat;
         return [.. _counters.Read().Select(counter =>
-            fleet.OverrideCounter(counter.Type.Path, stat) is { } value ? (counter.Type, new PerfCounterValue(value, 0, 0)) : counter)];
+            fleet.OverrideCounter(counter.Type.Path, stat) is { } value && !_setByUser.Contains(counter.Type.Path)
+                ? (counter.Type, new PerfCounterValue(value, 0, 0))
+                : counter)];
     }
 
     public void ReportIfDue(OsdSession? session, TimeSpan now)

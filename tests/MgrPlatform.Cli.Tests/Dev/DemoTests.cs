@@ -39,6 +39,8 @@ public sealed class DemoTests : IDisposable
             }
 
             await AskAsync(demo, "daemon mgr.x version", "release");
+            await AskAsync(demo, "counter osd.20 osd.numpg 777", "until it is stopped");
+            await AskAsync(demo, "tell osd.20 perf dump -f yaml", "numpg: 777");
             var source = Path.Combine(directory, "modules/hello_py/module.py");
             File.WriteAllText(source, File.ReadAllText(source).Replace("\"Hello\"", "\"Welcome\"", StringComparison.Ordinal));
             await demo.ExpectLineAsync("module hello_py: reloaded", Token);
