@@ -8,12 +8,13 @@ public sealed record CodeSource(bool IsPackage, IReadOnlyList<HiddenDirectory> H
 
     /// <summary>
     /// Explains why the code that a user is probably working on does not run; empty if there is none. A directory that replaces a bundled
-    /// module or one of Ceph's is intended to do so, and is only mentioned after the hidden files were edited.
+    /// module or one of Ceph's is intended to do so, and is only mentioned after the hidden files were edited. The same applies
+    /// to a package that replaces one of Ceph's modules, because the directories behind that one would not run without it either.
     /// </summary>
     internal string NoteFor(Plugin loaded)
     {
         var expected = Hidden.FirstOrDefault(static hidden => hidden.IsEdited)
-            ?? Hidden.FirstOrDefault(hidden => IsPackage && !hidden.IsPartOfCeph);
+            ?? (IsPackage && Hidden is [{ IsPartOfCeph: false } next, ..] ? next : null);
         return expected is null ? "" : Explain(loaded, expected);
     }
 
