@@ -350,7 +350,10 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
     # -- performance counters
 
     def get_counter(self, svc_type: str, svc_name: str, path: str) -> Dict[str, List[Any]]:
-        """The last samples of a counter, oldest first: `{path: [[time, value], …]}`."""
+        """The last samples of a counter, oldest first: `{path: [[time, value], …]}`.
+
+        A sample of an average is `[time, sum, count]`. The manifest must list `counters` in `capabilities.documents`.
+        """
         return {path: current().samples(svc_type, svc_name, path)}
 
     def get_latest_counter(self, svc_type: str, svc_name: str, path: str, sub_counter_name: Optional[str] = None,
