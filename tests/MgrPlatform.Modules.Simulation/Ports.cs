@@ -28,8 +28,9 @@ internal sealed class Ports(World world, Term term)
             History.Count(socket == last.Socket ? "kept ports" : "reopened ports");
 
             // A run that was slow to start may have been disabled meanwhile, which rightly closes the port.
-            var isCurrent = CurrentRunOf(run.Code.Name) == run.Start.Run;
-            var isDirectSuccessor = isCurrent && last.Successor == run.Start.Run && world.Time.Now - last.ExitedAt < KeptPorts.MaxWait;
+            var current = CurrentRunOf(run.Code.Name);
+            var isCurrent = current?.Number == run.Start.Run;
+            var isDirectSuccessor = isCurrent && last.Successor == current && world.Time.Now - last.ExitedAt < KeptPorts.MaxWait;
             History.Require(socket == last.Socket || !isDirectSuccessor, "a reload closes a port", run);
         }
 
@@ -76,13 +77,15 @@ internal sealed class Ports(World world, Term term)
         }
     }
 
-    private int? CurrentRunOf(string module) => term.Host.FindAgent(module)?.Standing.CurrentRun;
+    /// <summary>A module whose package was dropped gets a new agent, which numbers its runs from 1 again.</summary>
+    private (ModuleAgent Agent, int Number)? CurrentRunOf(string module) =>
+        term.Host.FindAgent(module) is { Standing.CurrentRun: { } number } agent ? (agent, number) : null;
 
     private sealed record Use(SimulatedRunner Run, SafeHandle Socket)
     {
         public TimeSpan? ExitedAt { get; set; }
 
         /// <summary>The module's current run at that time.</summary>
-        public int? Successor { get; set; }
+        public (ModuleAgent Agent, int Number)? Successor { get; set; }
     }
 }
