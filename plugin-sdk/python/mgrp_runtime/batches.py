@@ -11,7 +11,7 @@ import struct
 import threading
 import time
 
-from .documents import read_json
+from .json_files import read_json
 from .errors import HostError
 
 TYPE_CHECKING = False

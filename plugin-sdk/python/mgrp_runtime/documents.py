@@ -2,42 +2,20 @@
 
 from __future__ import annotations
 
-import gc
-import json
 import marshal
 import threading
 
-from .wire import decode
+from . import idle_memory
+from .json_files import collector_paused, read_json
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Callable, Dict, Optional, Tuple
+    from typing import Any, Callable, Dict, Optional
 
-_LARGE = 256 * 1024
 _KEPT = 64
+_ATTEMPTS = 4
 # Parsing this much takes about a second, and keeping a second copy would count against the module's memory limit.
 _HUGE = 32 * 1024 * 1024
-
-# The C parser holds the interpreter lock to the end, so the runner could not answer the host's pings. A hook lets other threads run.
-_decode_huge = json.JSONDecoder(object_hook=lambda members: members).decode
-
-
-def _build(parse: "Callable[[Any], Any]", data: "str | bytes") -> "Any":
-    """The collector would walk every object again and again while a large document is built, so it waits."""
-    pause = len(data) > _LARGE and gc.isenabled()
-    if pause:
-        gc.disable()
-    try:
-        return parse(data)
-    finally:
-        if pause:
-            gc.enable()
-
-
-def read_json(path: str) -> "Any":
-    with open(path, "rb") as f:
-        text = f.read().decode()
-    return _build(_decode_huge if len(text) > _HUGE else decode, text)
 
 
 def with_changes(value: "Dict[str, Any]", changes: "Dict[str, Any]") -> "Dict[str, Any]":
@@ -55,78 +33,133 @@ def with_changes(value: "Dict[str, Any]", changes: "Dict[str, Any]") -> "Dict[st
     return value
 
 
+class _Copy:
+    """One version of a document: the shared `value`, the `packed` form from which private copies are made, both or neither."""
+
+    __slots__ = ("version", "size", "value", "packed")
+
+    def __init__(self, version: int, size: int, value: "Any" = None, packed: "Optional[bytes]" = None):
+        self.version = version
+        self.size = size  # Of its JSON file; 0 if it arrived in a message.
+        self.value = value
+        self.packed = packed
+
+    def serves(self, private: bool) -> bool:
+        return (self.value is not None or self.packed is not None) and not (private and self.size > _HUGE)
+
+    def hand_out(self, private: bool) -> "Any":
+        if not private:
+            return self.value
+        if self.packed is None:
+            self.packed = marshal.dumps(self.value)
+        with collector_paused(len(self.packed)):
+            return marshal.loads(self.packed)
+
+
 class Documents:
     """Answers `get` from the copy in hand whenever the host says that it is still current.
 
     Shared: everybody gets the same object, to be treated as read-only. Private: each caller gets its own.
+    No local variable refers to a cached copy during a wait, because that would keep it in memory while its successor is parsed.
     """
 
     _lock = threading.Lock()  # one for all, for they may have one `kept`
+    _large_parse = threading.Lock()
 
     def __init__(self, request: "Callable[[str, Any], Any]", shared: bool, kept: "Optional[Dict[Any, Any]]" = None):
         self._request = request
         self._shared = shared
-        self._kept: "Dict[Any, Tuple[int, Any, Optional[bytes]]]" = {} if kept is None else kept
+        self._kept: "Dict[Any, _Copy]" = {} if kept is None else kept
 
     def get(self, method: str, params: "Dict[str, Any]", key: "Any", mutable: bool) -> "Any":
         private = mutable or not self._shared
+        question = self._question(method, params, key, private)
+        have = question.get("have")
+        answer = self._request(method, question)
+        if answer.get("unchanged") or answer.get("changes") is not None:
+            value = self._from_cache(key, have, answer, private)
+            if value is not None:
+                return value
+            answer = self._request(method, params)  # The copy was released or replaced meanwhile.
+        if answer.get("size", 0) < idle_memory.LARGE_BYTES:
+            return self._load(method, params, key, have, answer, private)
+        with self._large_parse:
+            return self._load(method, params, key, have, answer, private)
+
+    def _question(self, method: str, params: "Dict[str, Any]", key: "Any", private: bool) -> "Dict[str, Any]":
         kept = self._kept.get(key)
-        previous_version, previous_value, previous_copy = kept or (0, None, None)
-        if previous_value is None and previous_copy is None:
-            kept = None  # Only its version was recorded.
-        for _ in range(4):
-            if kept is not None:
-                more = dict(params, have=kept[0])
-                if kept[1] is not None and method == "get":
-                    more["changes"] = True
-                answer = self._request(method, more)
-                if answer.get("unchanged"):
-                    return self._hand_out(key, kept, private)
-            else:
-                answer = self._request(method, params)
-            version = answer.get("version") or 0
-            path = answer.get("path")
-            changes = answer.get("changes")
-            if changes is not None:
-                value = with_changes(kept[1], changes)
-            elif path is None:
-                value = answer.get("value")
-            else:
-                try:
-                    value = read_json(path)
-                except FileNotFoundError:
-                    kept = None  # a newer version has replaced the file meanwhile: ask again
-                    continue
-            if private and answer.get("size", 0) > _HUGE:
-                with self._lock:
-                    self._kept.pop(key, None)
+        if kept is None or not kept.serves(private):
+            return params
+        if kept.value is not None and method == "get":
+            return dict(params, have=kept.version, changes=True)
+        return dict(params, have=kept.version)
+
+    def _from_cache(self, key: "Any", have: "Optional[int]", answer: "Dict[str, Any]", private: bool) -> "Any":
+        """The document that `answer` names, or a later version that another thread has fetched. None if it has to be read."""
+        kept = self._kept.get(key)
+        if kept is None or not kept.serves(private):
+            return None
+        version = have if answer.get("unchanged") else answer.get("version")
+        if not version:
+            return None
+        if kept.version == have and answer.get("changes") is not None:
+            kept = _Copy(version, kept.size, with_changes(kept.value, answer["changes"]))
+        elif kept.version < version or (kept.version > version and kept.version == have):
+            return None
+        self._keep(key, kept)
+        return kept.hand_out(private)
+
+    def _load(self, method: str, params: "Dict[str, Any]", key: "Any", have: "Optional[int]", answer: "Dict[str, Any]",
+              private: bool) -> "Any":
+        for _ in range(_ATTEMPTS):
+            if answer.get("path") is None:
+                return self._adopt(key, answer, answer.get("value"), private, is_reused=True)
+            value = self._from_cache(key, have, answer, private)
+            if value is not None:
                 return value
-            if not version:
-                return value
-            if path is not None and not self._shared and previous_copy is None and version != previous_version:
-                # Copying a large document pays only for a module that reads one version twice, and this one has not done so yet.
-                self._keep(key, (version, None, None))
-                return value
-            fresh = (version, None, marshal.dumps(value)) if private and not self._shared else (version, value, None)
-            self._keep(key, fresh)
-            return value if fresh[1] is None else self._hand_out(key, fresh, private)
+            is_reused = self._is_reused(key, answer.get("version"))
+            if answer.get("size", 0) >= idle_memory.LARGE_BYTES:
+                _forget(self._kept, key)
+                idle_memory.trim()
+            try:
+                value = read_json(answer["path"])
+            except FileNotFoundError:
+                answer = self._request(method, params)  # a newer version has replaced the file meanwhile
+                continue
+            return self._adopt(key, answer, value, private, is_reused)
         raise FileNotFoundError("%s: the document's file was replaced four times while it was being read" % (params,))
 
-    def _hand_out(self, key: "Any", kept: "Tuple[int, Any, Optional[bytes]]", private: bool) -> "Any":
-        if not private:
-            return kept[1]
-        packed = kept[2]
-        if packed is None:
-            packed = marshal.dumps(kept[1])
-            self._keep(key, (kept[0], kept[1], packed))
-        return _build(marshal.loads, packed)
+    def _is_reused(self, key: "Any", version: "Optional[int]") -> bool:
+        """Copying a large document pays only for a module that has read one version twice."""
+        kept = self._kept.get(key)
+        return kept is not None and (kept.packed is not None or kept.version == version)
 
-    def _keep(self, key: "Any", entry: "Tuple[int, Any, Optional[bytes]]") -> None:
+    def _adopt(self, key: "Any", answer: "Dict[str, Any]", value: "Any", private: bool, is_reused: bool) -> "Any":
+        version, size = answer.get("version") or 0, answer.get("size", 0)
+        if not version or (private and size > _HUGE):
+            return value
+        if not self._shared:
+            self._keep(key, _Copy(version, size, packed=marshal.dumps(value) if is_reused else None))
+            return value
+        fresh = _Copy(version, size, value)
+        self._keep(key, fresh)
+        return fresh.hand_out(private)
+
+    def _keep(self, key: "Any", entry: _Copy) -> None:
+        kept = self._kept
         with self._lock:
-            current = self._kept.get(key)
-            if current is not None and current[0] > entry[0]:
+            current = kept.get(key)
+            if current is not None and current.version > entry.version:
                 return  # another thread has fetched a newer one
-            self._kept.pop(key, None)
-            while len(self._kept) >= _KEPT:
-                del self._kept[next(iter(self._kept))]
-            self._kept[key] = entry
+            kept.pop(key, None)
+            while len(kept) >= _KEPT:
+                del kept[next(iter(kept))]
+            kept[key] = entry
+        if entry.size >= idle_memory.LARGE_BYTES:
+            idle_memory.release_later((id(kept), key), lambda: _forget(kept, key))
+
+
+def _forget(kept: "Dict[Any, _Copy]", key: "Any") -> None:
+    with Documents._lock:
+        forgotten = kept.pop(key, None)
+    del forgotten  # Freeing a large document takes a while, so it happens outside the lock.

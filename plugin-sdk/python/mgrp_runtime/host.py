@@ -11,7 +11,8 @@ from . import scope, transfer
 from .batches import Batches, read_counter_table
 from .ceph_options import CephOptions
 from .databases import Databases
-from .documents import Documents, read_json
+from .documents import Documents
+from .json_files import read_json
 from .errors import HostError
 from .librados import Librados
 from .metric_store import DEFAULT_SERIES, MetricStore

@@ -4,12 +4,16 @@ import json
 import os
 import sys
 import tempfile
+import threading
 import time
 import unittest
+import weakref
+from unittest import mock
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
 import fake_host  # noqa: E402, F401 (finds the SDK)
+from mgrp_runtime import idle_memory  # noqa: E402
 from mgrp_runtime.documents import Documents  # noqa: E402
 
 
@@ -127,6 +131,76 @@ class DocumentsTest(unittest.TestCase):
             self.assertEqual(len(get(documents)["osds"]), 2600)
             best = min(_seconds(lambda: get(documents)) for _ in range(20))
         self.assertLess(best, 0.001)
+
+
+class Parsed(dict):
+    """Unlike a dict, it can have weak references."""
+
+
+class LargeDocumentsTest(unittest.TestCase):
+
+    def setUp(self):
+        self.version = 1
+        self.parsed = []
+        self.alive_at_parse = []
+        self.on_request = lambda: None
+        self.documents = Documents(self.request, shared=True)
+        patch = mock.patch("mgrp_runtime.documents.read_json", self.parse)
+        patch.start()
+        self.addCleanup(patch.stop)
+        self.addCleanup(idle_memory.release_due, float("inf"))
+
+    def request(self, method, params):
+        self.on_request()
+        if params.get("have") == self.version:
+            return {"version": self.version, "unchanged": True}
+        return {"version": self.version, "path": str(self.version), "size": 1 << 30}
+
+    def parse(self, path):
+        self.alive_at_parse.append(self.alive())
+        value = Parsed(epoch=int(path))
+        self.parsed.append(weakref.ref(value))
+        return value
+
+    def alive(self):
+        return sum(value() is not None for value in self.parsed)
+
+    def test_concurrent_readers_share_one_parse_and_do_not_hold_the_old_version(self):
+        get(self.documents)
+        self.version = 2
+        self.on_request = threading.Barrier(8, timeout=30).wait
+        results = []
+        readers = [threading.Thread(target=lambda: results.append(get(self.documents))) for _ in range(8)]
+        for reader in readers:
+            reader.start()
+        for reader in readers:
+            reader.join()
+        self.assertEqual(results, [{"epoch": 2}] * 8)
+        self.assertEqual(self.alive_at_parse, [0, 0])
+
+    def test_an_unused_document_is_released(self):
+        get(self.documents)
+        idle_memory.release_due(time.monotonic())
+        self.assertEqual(self.alive(), 1)
+        idle_memory.release_due(time.monotonic() + idle_memory.IDLE_SECONDS)
+        self.assertEqual(self.alive(), 0)
+
+    def test_a_release_during_a_request_leaves_the_module_s_object_intact(self):
+        mine = get(self.documents)
+        self.on_request = lambda: idle_memory.release_due(float("inf"))
+        self.assertEqual(get(self.documents), {"epoch": 1})
+        self.assertEqual(mine, {"epoch": 1})
+
+    def test_a_mutable_copy_is_parsed_without_keeping_another(self):
+        get(self.documents)
+        get(self.documents, mutable=True).clear()
+        self.assertEqual(self.alive(), 0)
+        self.assertEqual(get(self.documents), {"epoch": 1})
+
+    def test_a_small_document_starts_no_timer(self):
+        with mock.patch.object(idle_memory, "release_later") as release_later:
+            get(Documents(Host().request, shared=True))
+        release_later.assert_not_called()
 
 
 def _seconds(call):
