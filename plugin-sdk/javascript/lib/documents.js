@@ -1,6 +1,6 @@
 'use strict';
 
-const { readFile } = require('node:fs/promises');
+const { readJson } = require('./json-files.js');
 
 const MAX_HELD = 64;
 
@@ -85,8 +85,4 @@ function withChanges(value, { set = {}, items = {} }) {
   return next;
 }
 
-async function readJson(path) {
-  return JSON.parse(await readFile(path, 'utf8'));
-}
-
-module.exports = { Documents, readJson };
+module.exports = { Documents };

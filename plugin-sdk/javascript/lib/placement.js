@@ -1,6 +1,6 @@
 'use strict';
 
-const { readJson } = require('./documents.js');
+const { readJson } = require('./json-files.js');
 const { readFixReview, readPlacementBucket, readPlacementOsd, readPreviewResult, readRuleNeeds } = require('./records.js');
 
 /** @typedef {import('../types/placement.js').PlacementChange} PlacementChange */

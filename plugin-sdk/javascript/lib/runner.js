@@ -3,9 +3,10 @@
 const { Buffer } = require('node:buffer');
 const { answerOf, answerOfThrown, argumentsOf, declareCommands, fault, withinLimit } = require('./commands.js');
 const { KNOWN } = require('./define.js');
-const { Documents, readJson } = require('./documents.js');
+const { Documents } = require('./documents.js');
 const { RpcError, moduleFault, sentence, traceback } = require('./errors.js');
 const { callJob, declareJobs } = require('./jobs.js');
+const { readJson } = require('./json-files.js');
 const { loadDefinition, placeOf, sourceAt } = require('./load.js');
 const { ModuleLog } = require('./log.js');
 const { reportLostCommands } = require('./lost-commands.js');
