@@ -28,6 +28,24 @@ public sealed class CommandTests
         Assert.Equal(CephTarget.Mgr, rest.Host.SentCommands[^1].Target);
     }
 
+    [Theory]
+    [InlineData("]", true)]
+    [InlineData(",]", false)]
+    [InlineData("] and a note", false)]
+    [InlineData("", false)]
+    public async Task A_large_output_is_returned_as_text_and_also_parsed_if_it_is_JSON(string end, bool isJson)
+    {
+        var rows = Enumerable.Range(0, 100_000).Select(static number => $$"""{"n":{{number}},"name":"Zürich 🙂"}""");
+        var output = $"[\"{new string('x', 200_000)}\",{string.Join(',', rows)}{end}";
+        await using var rest = await RestFixture.StartAsync(options => options.AnswerCommand = (_, command) =>
+            CommandReply.Success((string?)command["prefix"] == "fs status" ? output : SmallCluster.Commands, "fine"));
+
+        var result = await rest.GetAsync("command/fs/status");
+
+        Assert.Equal((0, "fine", true), ((int)result["retval"]!, (string?)result["stderr"], output == (string?)result["stdout"]));
+        Assert.True(JsonNode.DeepEquals(isJson ? JsonNode.Parse(output) : null, result["output"]));
+    }
+
     [Fact]
     public async Task A_command_that_writes_needs_POST_and_fails_with_the_status_of_its_errno()
     {

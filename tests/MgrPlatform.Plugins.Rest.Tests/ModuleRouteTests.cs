@@ -174,7 +174,7 @@ public sealed class ModuleRouteTests
     {
         await using var rest = await StartAsync(static _ => Result(200), isOpen: true);
         List<TcpClient> unfinished = [];
-        for (var i = 0; i < 32; i++)
+        for (var i = 0; i < 1024; i++)
         {
             // The server sends '100 Continue' when it begins to read the body, so the request is counted by then.
             unfinished.Add(new TcpClient());

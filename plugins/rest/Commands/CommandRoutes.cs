@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Plugins.Rest.Keys;
@@ -151,10 +150,7 @@ internal static class CommandRoutes
             throw new ProblemException(HttpStatus.OfReply(reply), detail, reply.Code) { Stdout = reply.Output };
         }
 
-        await Responses.WriteAsync(context, new JsonObject
-        {
-            ["retval"] = reply.Code, ["output"] = Parsed(reply.Output), ["stdout"] = reply.Output, ["stderr"] = reply.Status,
-        });
+        await CommandReplyWriter.WriteAsync(context, reply);
     }
 
     /// <summary>Query parameters are text; the host converts them by the command's declaration.</summary>
@@ -176,23 +172,6 @@ internal static class CommandRoutes
             map[name] = argument?.IsList == true
                 ? new JsonArray([.. values.Select(static value => (JsonNode?)value)])
                 : values.ToString();
-        }
-    }
-
-    private static JsonNode? Parsed(string output)
-    {
-        if (output.Length == 0 || output.TrimStart() is not ['{' or '[', ..])
-        {
-            return null;
-        }
-
-        try
-        {
-            return JsonNode.Parse(output);
-        }
-        catch (JsonException)
-        {
-            return null;
         }
     }
 }

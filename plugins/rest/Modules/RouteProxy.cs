@@ -12,13 +12,13 @@ internal sealed class RouteProxy(ModuleHost host)
 {
     public const string Pattern = RouteScope.Root + "/module/{name}/routes/{**path}";
 
-    // The manager allows this module 256 calls at a time. Slow routes must leave room for the console and for other modules' routes.
-    private const int MaxPerModule = 32;
-    private const int MaxInTotal = 128;
+    // The manager handles 2,048 of these calls at a time. One module's slow routes must leave room for the others.
+    private const int MaxPerModule = 1024;
+    private const int MaxInTotal = 2048;
     private const int MaxAuditedPath = 200;
 
     // A response stays in memory until its client has read it.
-    private const int MaxBytesBeingSent = 128 << 20;
+    private const int MaxBytesBeingSent = 512 << 20;
     private const int SmallBody = 64 << 10;
 
     // "", "api", "v2", "module", NAME and "routes".

@@ -8,8 +8,8 @@ namespace MgrPlatform.Plugins.Rest.Requests;
 /// <summary>Runs clients' change requests and keeps a bounded history of them. The oldest completed requests are dropped first.</summary>
 internal sealed class RequestLog(ModuleHost host, MapWatch watch)
 {
-    private const int MaxKept = 500;
-    private const int MaxRunning = 50;
+    private const int MaxKept = 4096;
+    private const int MaxRunning = 1024;
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
     private readonly Lock _gate = new();

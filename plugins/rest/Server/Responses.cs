@@ -51,12 +51,18 @@ internal static class Responses
         return WriteAsync(context, writer => problem.WriteTo(writer), status, "application/problem+json");
     }
 
-    private static async Task WriteAsync(HttpContext context, Action<Utf8JsonWriter> write, int status, string contentType)
+    /// <summary>Sets the status and the headers, and returns a writer for the body.</summary>
+    public static Utf8JsonWriter Begin(HttpContext context, int status = StatusCodes.Status200OK, string contentType = "application/json")
     {
         context.Response.StatusCode = status;
         context.Response.ContentType = contentType;
         context.Response.Headers.CacheControl = "no-store";
-        await using var writer = new Utf8JsonWriter(context.Response.BodyWriter, Writing);
+        return new Utf8JsonWriter(context.Response.BodyWriter, Writing);
+    }
+
+    private static async Task WriteAsync(HttpContext context, Action<Utf8JsonWriter> write, int status, string contentType)
+    {
+        await using var writer = Begin(context, status, contentType);
         write(writer);
         await writer.FlushAsync(context.RequestAborted);
     }

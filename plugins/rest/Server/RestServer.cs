@@ -20,7 +20,7 @@ namespace MgrPlatform.Plugins.Rest.Server;
 internal sealed class RestServer : IAsyncDisposable
 {
     private const int MaxBodyBytes = 1024 * 1024;
-    private const int MaxConnections = 200;
+    private const int MaxConnections = 2500;
     private static readonly TimeSpan HeaderLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(2);
 
