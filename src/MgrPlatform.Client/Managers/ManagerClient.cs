@@ -15,7 +15,7 @@ namespace MgrPlatform.Client.Managers;
 public sealed partial class ManagerClient : IAsyncDisposable
 {
     private const int InputLimit = 1024;
-    private const int CommandLimit = 1024;
+    private const int CommandLimit = 3072; // A new connection must be able to queue all of them.
 
     private readonly MonitorClient _monitors;
     private readonly MessengerEndpoint _endpoint;

@@ -79,7 +79,7 @@ public sealed record MonitorClientOptions
     public double HuntMaxMultiple { get; init; } = 10;
 
     /// <summary>The maximum number of pending commands. Further ones fail with EAGAIN.</summary>
-    public int CommandLimit { get; init; } = 1024;
+    public int CommandLimit { get; init; } = 3072; // A new connection must be able to queue all of them.
 
     /// <summary>The maximum total size of the pending commands' input, in bytes.</summary>
     public long CommandBytes { get; init; } = 128 * 1024 * 1024;

@@ -16,7 +16,7 @@ public sealed record AdminSocketOptions
     public Action<AdminSocketPeer, string>? OnRefused { get; init; }
 
     /// <summary>Further connections get EAGAIN and are closed.</summary>
-    public int MaximumConnections { get; init; } = 128;
+    public int MaximumConnections { get; init; } = 2048;
 
     public int MaximumRequestBytes { get; init; } = 1024 * 1024;
 

@@ -11,7 +11,7 @@ namespace MgrPlatform.Commands.AdminSocket;
 /// </remarks>
 public sealed partial class AdminSocketServer : IAsyncDisposable
 {
-    private const int Backlog = 128;
+    private const int Backlog = 2048;
     private static readonly TimeSpan DelayAfterError = TimeSpan.FromMilliseconds(100);
     private readonly AdminSocketOptions _options;
     private readonly Func<CommandRequest, CancellationToken, Task<CommandResult>> _handler;

@@ -6,7 +6,7 @@ namespace MgrPlatform.Manager.Daemons;
 /// <summary>The rows of one query. OSDs report increments since their last report, and MDSs report current values.</summary>
 internal sealed class PerfQueryRows(PerfQuery query)
 {
-    // This limit keeps the rows' JSON within one message to the module.
+    // This limit keeps the rows' JSON within one line, for a runner that takes no large messages.
     private const int MaxBytes = 12 * 1024 * 1024;
     private const int BytesOfACounter = 44;
     private const int BytesOfARow = 64;

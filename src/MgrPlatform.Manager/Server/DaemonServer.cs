@@ -36,6 +36,7 @@ public sealed partial class DaemonServer(
     private readonly ConcurrentDictionary<DaemonKey, PeerConnection> _connections = [];
     private DaemonServerOptions _options = options;
     private int _running;
+    private long _runningBytes;
 
     public ServerCounters Counters { get; } = new();
 
@@ -307,9 +308,11 @@ public sealed partial class DaemonServer(
 
         var current = Volatile.Read(ref _options);
         var (all, own) = (Interlocked.Increment(ref _running), Interlocked.Increment(ref peer.Commands));
-        if (all > current.Commands || own > current.CommandsPerConnection)
+        var length = words.Sum(static word => (long)word.Length) + message.Data.Length;
+        var bytes = Interlocked.Add(ref _runningBytes, length);
+        if (all > current.Commands || own > current.CommandsPerConnection || (bytes > current.CommandBytes && all > 1))
         {
-            End(peer);
+            End(peer, length);
             if (_logThrottle.ShouldLog($"commands {Name(peer)}"))
             {
                 Log.TooManyCommands(logger, Name(peer));
@@ -323,7 +326,7 @@ public sealed partial class DaemonServer(
             return;
         }
 
-        var command = RunAsync(connection, peer, transaction, words, message, isTell);
+        var command = RunAsync(connection, peer, transaction, words, message, length, isTell);
         if (!command.IsCompleted)
         {
             _commands[command] = 0;
@@ -336,14 +339,16 @@ public sealed partial class DaemonServer(
         }
     }
 
-    private void End(ServerPeer peer)
+    private void End(ServerPeer peer, long length)
     {
+        Interlocked.Add(ref _runningBytes, -length);
         Interlocked.Decrement(ref _running);
         Interlocked.Decrement(ref peer.Commands);
     }
 
     private async Task RunAsync(
-        PeerConnection connection, ServerPeer peer, ulong transaction, IReadOnlyList<string> words, Message message, bool isTell)
+        PeerConnection connection, ServerPeer peer, ulong transaction, IReadOnlyList<string> words, Message message, long length,
+        bool isTell)
     {
         var started = time.GetTimestamp();
         var prefix = "";
@@ -358,7 +363,7 @@ public sealed partial class DaemonServer(
             }
             finally
             {
-                End(peer); // Before the reply, because a client at its limit sends the next command as soon as it has one.
+                End(peer, length); // Before the reply, because a client at its limit sends the next command as soon as it has one.
             }
 
             var took = time.GetElapsedTime(started);

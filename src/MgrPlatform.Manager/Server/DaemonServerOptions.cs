@@ -18,11 +18,14 @@ public sealed record DaemonServerOptions
 
     /// <summary>The maximum number of concurrent commands. Further ones fail with EAGAIN.</summary>
     [Range(1, 100_000)]
-    public int Commands { get; init; } = 1024;
+    public int Commands { get; init; } = 8192;
 
-    /// <summary>The maximum number of concurrent commands per connection.</summary>
+    /// <summary>The maximum number of concurrent commands per connection. A monitor forwards up to this many.</summary>
     [Range(1, 10_000)]
-    public int CommandsPerConnection { get; init; } = 256;
+    public int CommandsPerConnection { get; init; } = 2048;
+
+    /// <summary>The bytes of the concurrent commands and their input. One command is always allowed.</summary>
+    public long CommandBytes { get; init; } = 1L << 30;
 
     /// <summary>The longest command, in characters.</summary>
     [Range(1, 100_000_000)]
