@@ -270,7 +270,8 @@ type DocumentOf<K extends keyof Documents> = 0 extends 1 & K ? any : Documents[K
  * A module's access to the manager and the cluster. Every function of a module receives it as `mgr`.
  *
  * A call that fails rejects with a `HostError`, whose errno is -13 if the manifest does not allow the call. Calls time out after two
- * minutes. `sendCommand` and `remote` accept another `timeout`, in milliseconds.
+ * minutes, except `remote` and `callRoute`, for which the called module's deadline applies. These two and `sendCommand` accept another
+ * `timeout`, in milliseconds.
  */
 export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   /** The module's name. */
@@ -420,7 +421,7 @@ export interface ModuleFunctions<M> {
   configNotify?(changed: string[], mgr: M): void | Promise<void>;
   /** Releases the module's resources. The SDK then waits for `serve` to return. */
   shutdown?(mgr: M, reason: ShutdownReason): void | Promise<void>;
-  /** Returns up to 8 MiB of JSON for the instance that replaces this one in a reload. Called after `shutdown`. */
+  /** Returns up to 128 MiB of JSON for the instance that replaces this one in a reload. Called after `shutdown`. */
   exportState?(mgr: M): unknown;
   /** Takes the state of the replaced instance, before any command or notification and before `serve`. */
   importState?(state: any, mgr: M): void | Promise<void>;

@@ -257,7 +257,7 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         """
 
     def export_state(self) -> Any:
-        """Return up to 8 MiB of JSON for the instance that replaces this one in a reload, or None. Called after `shutdown`."""
+        """Return up to 128 MiB of JSON for the instance that replaces this one in a reload, or None. Called after `shutdown`."""
 
     def import_state(self, state: Any) -> None:
         """Take the state of the replaced instance. Called before any command or notification, and before `serve`."""

@@ -15,6 +15,8 @@ internal static unsafe partial class Libc
     public const short Readable = 1; // POLLIN
     public const short HungUp = 0x10; // POLLHUP
 
+    public static int NoFollow => RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 0x8000 : 0x20000; // O_NOFOLLOW
+
     [LibraryImport(Library, EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
     public static partial int Open(string path, int flags);
 

@@ -39,6 +39,9 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
         set => _lines.MaxLength = value;
     }
 
+    /// <summary>Where a value goes that is too large for a line. Null if the host takes no files.</summary>
+    public string? MessageFolder { get; set; }
+
     public async ValueTask<JsonElement> CallAsync(string method, JsonObject parameters, CancellationToken cancellationToken)
     {
         var id = Interlocked.Increment(ref _lastId);
@@ -46,15 +49,10 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
         _calls[id] = reply;
         try
         {
-            var message = Message.Request(id, method, parameters);
-            if (message.Length > MessageBytes)
-            {
-                throw new ModuleCallException(
-                    -7, $"{method}: the message is larger than {MessageBytes} bytes, which is the limit");
-            }
+            Send(Message.Request(id, method, parameters), method);
 
-            _outgoing.Send(message);
-            var limit = Debugger.IsAttached ? Timeout.InfiniteTimeSpan : CallLimit;
+            // The host applies the called module's own deadline to these, and Ceph's modules have none.
+            var limit = Debugger.IsAttached || method is "remote" or "call_route" ? Timeout.InfiniteTimeSpan : CallLimit;
             return await reply.Task.WaitAsync(limit, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
@@ -70,20 +68,22 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
 
     public void Notify(string method, JsonObject parameters)
     {
-        var message = Message.Notification(method, parameters);
-        if (message.Length <= MessageBytes)
+        try
         {
-            _outgoing.Send(message);
+            Send(Message.Notification(method, parameters), method);
         }
-        else
+        catch (ModuleCallException error)
         {
-            Console.Error.WriteLine($"discarded a '{method}' message of {message.Length} bytes; the limit is {MessageBytes}");
+            Console.Error.WriteLine($"discarded a message: {error.Message}");
         }
     }
 
     public SafeHandle? TakeDescriptor() => _receiver.TakeDescriptor();
 
-    public void Reply(ReadOnlyMemory<byte> message) => _outgoing.Send(message);
+    /// <exception cref="ModuleCallException">It is too large for a line, and cannot be written to a file.</exception>
+    public void Reply(Message result) => Send(result, "the response");
+
+    public void Fail(long? id, int code, string message, JsonObject? data) => _outgoing.Send(Message.Error(id, code, message, data).Line);
 
     public void WaitUntilSent(TimeSpan limit) => _outgoing.WaitUntilSent(limit);
 
@@ -105,19 +105,11 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
                 : (long?)null;
             if (Replies.Text(message, "method") is { } method)
             {
-                var parameters = message.TryGetProperty("params", out var given) ? given : default;
-                if (id is { } requestId)
-                {
-                    onRequest(requestId, method, parameters);
-                }
-                else
-                {
-                    onNotification(method, parameters);
-                }
+                TakeCall(id, method, message, onRequest, onNotification);
             }
-            else if (id is { } replied && _calls.TryRemove(replied, out var waiting))
+            else if (id is { } replied)
             {
-                Complete(waiting, message);
+                TakeResponse(replied, message);
             }
         }
     }
@@ -137,12 +129,82 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
 
     public void Dispose() => _socket.Dispose();
 
+    private void Send(Message message, string subject)
+    {
+        if (message.Length <= MessageBytes)
+        {
+            _outgoing.Send(message.Line);
+            return;
+        }
+
+        var folder = MessageFolder
+            ?? throw new ModuleCallException(-7, $"{subject}: the message is larger than {MessageBytes} bytes, which is the limit");
+        _outgoing.Send(message.ToFileLine(MessageFiles.Write(folder, message.Value)));
+    }
+
+    private void TakeCall(
+        long? id, string method, JsonElement message, Action<long, string, JsonElement> onRequest, Action<string, JsonElement> onNotification)
+    {
+        JsonElement parameters;
+        try
+        {
+            parameters = ReadValue(message, "params", "params_file");
+        }
+        catch (ModuleCallException error)
+        {
+            // Without a notification's change, the module would keep stale data.
+            Fail(id ?? throw new InvalidDataException(error.Message), -32000, error.Message, new JsonObject { ["errno"] = error.Errno });
+            return;
+        }
+
+        if (id is { } request)
+        {
+            onRequest(request, method, parameters);
+        }
+        else
+        {
+            onNotification(method, parameters);
+        }
+    }
+
+    private void TakeResponse(long id, JsonElement message)
+    {
+        _calls.TryRemove(id, out var waiting);
+        try
+        {
+            // The file of a cancelled call is read too, so that the host deletes it.
+            var result = ReadValue(message, "result", "result_file");
+            _ = ReadError(message) is { } error ? waiting?.TrySetException(error) : waiting?.TrySetResult(result);
+        }
+        catch (ModuleCallException unreadable)
+        {
+            waiting?.TrySetException(unreadable);
+        }
+    }
+
+    private JsonElement ReadValue(JsonElement message, string member, string fileMember)
+    {
+        if (Replies.Text(message, fileMember) is not { } path)
+        {
+            return message.TryGetProperty(member, out var value) ? value : default;
+        }
+
+        try
+        {
+            return MessageFiles.Read(path);
+        }
+        finally
+        {
+            Notify("file_read", new JsonObject { ["path"] = path });
+        }
+    }
+
     /// <summary>Fails the call that an unreadable line belongs to. If there is none, the host logs the error.</summary>
     private void Refuse(ReadOnlySpan<byte> line)
     {
         if (DeepMessage.Read(line) is not { } deep)
         {
-            Reply(Message.Error(null, -32700, "the line is not a JSON object", null));
+            Fail(null, -32700, "the line is not a JSON object", null);
         }
         else if (deep is { IsResponse: true, Id: { } id } && _calls.TryRemove(id, out var waiting))
         {
@@ -150,23 +212,22 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
         }
         else
         {
-            Reply(Message.Error(deep.IsResponse ? null : deep.Id, -32602, DeepMessage.Problem, null));
+            Fail(deep.IsResponse ? null : deep.Id, -32602, DeepMessage.Problem, null);
         }
     }
 
-    private static void Complete(TaskCompletionSource<JsonElement> waiting, JsonElement message)
+    private static ModuleCallException? ReadError(JsonElement message)
     {
         if (!message.TryGetProperty("error", out var error) || error.ValueKind != JsonValueKind.Object)
         {
-            waiting.TrySetResult(message.TryGetProperty("result", out var result) ? result : default);
-            return;
+            return null;
         }
 
         var data = Replies.Member(error, "data") ?? default;
         var errno = (int)Replies.Integer(data, "errno");
-        waiting.TrySetException(new ModuleCallException(
+        return new ModuleCallException(
             errno == 0 ? -ErrorCode.Invalid : errno,
             Replies.Text(error, "message") ?? "the host refused the call",
-            Replies.Text(data, "traceback")));
+            Replies.Text(data, "traceback"));
     }
 }

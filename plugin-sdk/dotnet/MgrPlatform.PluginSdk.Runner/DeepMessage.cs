@@ -11,6 +11,7 @@ namespace MgrPlatform.PluginSdk.Runner;
 internal readonly record struct DeepMessage(long? Id, bool IsResponse)
 {
     /// <summary>The limit is the default of System.Text.Json.</summary>
+    public const int MaxDepth = 64;
     public const string Problem = "the message is nested more than 64 levels deep";
 
     /// <summary>Reads a line that could not be parsed, in time proportional to its length.</summary>

@@ -5,56 +5,38 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.PluginSdk.Runner;
 
-/// <summary>JSON-RPC messages as lines.</summary>
-internal static class Message
+/// <summary>A JSON-RPC message as a line.</summary>
+/// <param name="ValueStart">Where the value of <c>params</c>, <c>result</c> or <c>error</c> begins. It is the last member.</param>
+internal readonly record struct Message(ReadOnlyMemory<byte> Line, int ValueStart)
 {
+    /// <summary>The writer refuses a string above 166 million characters, and needs a large temporary buffer for a shorter one.</summary>
+    private const int SegmentLength = 64 * 1024;
+
     private static readonly JsonWriterOptions Writing =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
 
-    public static ReadOnlyMemory<byte> Request(long id, string method, JsonObject parameters) => Write(writer =>
-    {
-        writer.WriteNumber("id", id);
-        writer.WriteString("method", method);
-        writer.WritePropertyName("params");
-        parameters.WriteTo(writer);
-    });
+    public int Length => Line.Length;
 
-    public static ReadOnlyMemory<byte> Notification(string method, JsonObject parameters) => Write(writer =>
-    {
-        writer.WriteString("method", method);
-        writer.WritePropertyName("params");
-        parameters.WriteTo(writer);
-    });
+    public ReadOnlySpan<byte> Value => Line.Span[ValueStart..^LineEnd.Length];
 
-    public static ReadOnlyMemory<byte> Result(long id, JsonObject result) => Write(writer =>
-    {
-        writer.WriteNumber("id", id);
-        writer.WritePropertyName("result");
-        result.WriteTo(writer);
-    });
+    private static ReadOnlySpan<byte> LineEnd => "}\n"u8;
 
-    public static ReadOnlyMemory<byte> Error(long? id, int code, string message, JsonObject? data) => Write(writer =>
-    {
-        if (id is { } number)
-        {
-            writer.WriteNumber("id", number);
-        }
-        else
-        {
-            writer.WriteNull("id");
-        }
+    public static Message Request(long id, string method, JsonObject parameters) => Write(id, method, "params", parameters);
 
-        writer.WriteStartObject("error");
-        writer.WriteNumber("code", code);
-        writer.WriteString("message", message);
+    public static Message Notification(string method, JsonObject parameters) => Write(null, method, "params", parameters);
+
+    public static Message Result(long id, JsonObject result) => Write(id, null, "result", result);
+
+    public static Message Error(long? id, int code, string message, JsonObject? data)
+    {
+        var error = new JsonObject { ["code"] = code, ["message"] = message };
         if (data is not null)
         {
-            writer.WritePropertyName("data");
-            data.WriteTo(writer);
+            error["data"] = data;
         }
 
-        writer.WriteEndObject();
-    });
+        return Write(id, null, "error", error);
+    }
 
     /// <summary>Reads a line; what it returns does not depend on the line's bytes any more.</summary>
     public static bool TryParse(ReadOnlySpan<byte> line, out JsonElement message)
@@ -71,18 +53,62 @@ internal static class Message
         }
     }
 
-    private static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> members)
+    /// <summary>The same message with the path of a file in place of its value, such as <c>result_file</c> for <c>result</c>.</summary>
+    public ReadOnlyMemory<byte> ToFileLine(string path) => (byte[])
+        [.. Line.Span[..(ValueStart - "\":".Length)], .. "_file\":\""u8, .. JsonEncodedText.Encode(path).EncodedUtf8Bytes, (byte)'"', .. LineEnd];
+
+    private static Message Write(long? id, string? method, string member, JsonObject value)
     {
         var buffer = new ArrayBufferWriter<byte>(256);
-        using (var writer = new Utf8JsonWriter(buffer, Writing))
+        using var writer = new Utf8JsonWriter(buffer, Writing);
+        writer.WriteStartObject();
+        writer.WriteString("jsonrpc", "2.0");
+        if (id is { } number)
         {
-            writer.WriteStartObject();
-            writer.WriteString("jsonrpc", "2.0");
-            members(writer);
-            writer.WriteEndObject();
+            writer.WriteNumber("id", number);
+        }
+        else if (method is null)
+        {
+            writer.WriteNull("id");
         }
 
-        buffer.Write("\n"u8);
-        return buffer.WrittenMemory;
+        if (method is not null)
+        {
+            writer.WriteString("method", method);
+        }
+
+        writer.WritePropertyName(member);
+        var valueStart = (int)writer.BytesCommitted + writer.BytesPending;
+        WriteObject(writer, value);
+        writer.Flush();
+        buffer.Write(LineEnd);
+        return new Message(buffer.WrittenMemory, valueStart);
+    }
+
+    private static void WriteObject(Utf8JsonWriter writer, JsonObject value)
+    {
+        writer.WriteStartObject();
+        foreach (var (name, member) in value)
+        {
+            writer.WritePropertyName(name);
+            if (member is null)
+            {
+                writer.WriteNullValue();
+            }
+            else if (member is JsonValue scalar && scalar.TryGetValue(out object? boxed) && boxed is string { Length: > SegmentLength } text)
+            {
+                for (var start = 0; start < text.Length; start += SegmentLength)
+                {
+                    var segment = text.AsSpan(start, Math.Min(SegmentLength, text.Length - start));
+                    writer.WriteStringValueSegment(segment, isFinalSegment: start + segment.Length == text.Length);
+                }
+            }
+            else
+            {
+                member.WriteTo(writer);
+            }
+        }
+
+        writer.WriteEndObject();
     }
 }

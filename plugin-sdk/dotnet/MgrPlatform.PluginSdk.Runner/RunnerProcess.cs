@@ -128,6 +128,7 @@ internal sealed partial class RunnerProcess : IDisposable
                     ["language"] = "dotnet",
                     ["module"] = _settings.Module,
                     ["pid"] = Environment.ProcessId,
+                    ["message_files"] = true,
                 },
                 CancellationToken.None).ConfigureAwait(false);
             return true;
@@ -210,18 +211,23 @@ internal sealed partial class RunnerProcess : IDisposable
                 "shutdown" => await ShutdownAsync(parameters, cancellation.Token).ConfigureAwait(false),
                 _ => await Instance().HandleAsync(method, parameters, cancellation.Token).ConfigureAwait(false),
             };
-            _connection.Reply(result is null
-                ? Message.Error(id, -32601, $"this runner has no method '{method}'", null)
-                : Message.Result(id, result));
+            if (result is null)
+            {
+                _connection.Fail(id, -32601, $"this runner has no method '{method}'", null);
+            }
+            else
+            {
+                _connection.Reply(Message.Result(id, result));
+            }
         }
         catch (ModuleCallException error)
         {
-            _connection.Reply(Message.Error(id, -32000, error.Message, ErrorData(error)));
+            _connection.Fail(id, -32000, error.Message, ErrorData(error));
         }
         catch (Exception error)
         {
             // For example a result that cannot be serialized. Without a response the host would kill the module as hung.
-            _connection.Reply(Message.Error(id, -32000, $"cannot respond to {method}: {error.Message}", null));
+            _connection.Fail(id, -32000, $"cannot respond to {method}: {error.Message}", null);
         }
         finally
         {
@@ -261,6 +267,7 @@ internal sealed partial class RunnerProcess : IDisposable
             _connection.MessageBytes = (int)messageBytes;
         }
 
+        _connection.MessageFolder = Replies.Text(parameters, "message_dir");
         if (Replies.Integer(limits, "concurrency") is > 0 and <= 1024 and var concurrency)
         {
             _commandSlots = new SemaphoreSlim((int)concurrency);

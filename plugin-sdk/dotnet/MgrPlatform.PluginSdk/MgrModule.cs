@@ -95,7 +95,7 @@ public abstract class MgrModule
 
     /// <summary>Returns state for the instance that replaces this one in a reload. Called after the shutdown.</summary>
     /// <param name="cancellationToken">Cancelled when the shutdown timeout expires.</param>
-    /// <returns>Up to 8 MiB of JSON for <see cref="ImportStateAsync"/>, or null for no state.</returns>
+    /// <returns>Up to 128 MiB of JSON for <see cref="ImportStateAsync"/>, or null for no state.</returns>
     protected virtual Task<JsonNode?> ExportStateAsync(CancellationToken cancellationToken) => Task.FromResult<JsonNode?>(null);
 
     /// <summary>Takes the state of the replaced instance, before any command or notification and before <see cref="ServeAsync"/>.</summary>

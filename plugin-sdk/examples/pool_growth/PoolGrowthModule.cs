@@ -8,7 +8,7 @@ namespace PoolGrowth;
 /// <summary>Samples the size of each pool. The history is in the module's store, so it survives reloads and failovers.</summary>
 public sealed class PoolGrowthModule : MgrModule
 {
-    // A module gets its whole store in one message when it starts, and has 1,000 metric series.
+    // Every manager keeps the whole store in memory, and each pool adds metric series.
     private const int MostPools = 500;
     private const int LongestLabel = 256;
     private const string KeyPrefix = "pool/";

@@ -4,9 +4,12 @@ const { HostError, RpcError } = require('./errors.js');
 
 const NEWLINE = 0x0a;
 const DEFAULT_MESSAGE_BYTES = 16 * 1024 * 1024;
-const MAX_CALLS_WAITING = 10_000;
+const MAX_CALLS_WAITING = 65_536;
+const HEAD_BYTES = 128; // More than a message needs around its parameters or result.
 // Timers keep running while a debugger pauses the process.
 const CALL_TIMEOUT_MS = process.env.MGRP_DEBUG ? 2 ** 31 - 1 : 120_000;
+// The host applies the called module's own deadline to these, and Ceph's modules have none.
+const CALLS_WITHOUT_TIMEOUT = new Set(['remote', 'call_route']);
 
 /**
  * JSON-RPC 2.0 over a stream, one message a line. Calls go out with `call` and `notify`; what comes in goes to
@@ -20,9 +23,13 @@ class Connection {
   #nextId = 1;
   #waiting = new Map();
   #closed = null;
+  #held = null; // The lines that arrive while the file of an earlier message is being read.
 
   /** The longest line that either side sends. `initialize` sets it. */
   messageBytes = DEFAULT_MESSAGE_BYTES;
+
+  /** Where a value goes that is too large for a line. `initialize` sets it. */
+  messageDir;
 
   constructor(stream, handler) {
     this.#stream = stream;
@@ -46,7 +53,7 @@ class Connection {
     }
   }
 
-  #send(method, params, { timeout = CALL_TIMEOUT_MS } = {}) {
+  #send(method, params, { timeout = CALLS_WITHOUT_TIMEOUT.has(method) ? Infinity : CALL_TIMEOUT_MS } = {}) {
     if (this.#closed) {
       return Promise.reject(this.#closed);
     }
@@ -61,11 +68,11 @@ class Connection {
       return Promise.reject(error);
     }
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => {
+      const timer = timeout === Infinity ? undefined : setTimeout(() => {
         this.#waiting.delete(id);
         reject(new HostError('ETIMEDOUT', `the manager did not respond to ${method} within ${timeout} ms`));
       }, timeout);
-      timer.unref();
+      timer?.unref();
       this.#waiting.set(id, { resolve, reject, timer });
       this.#stream.write(line);
     });
@@ -85,18 +92,36 @@ class Connection {
     });
   }
 
-  #encode(message) {
-    let line;
+  #encode({ params, result, ...head }) {
+    const subject = head.method ?? 'the response';
+    const [member, value] = head.method === undefined ? ['result', result] : ['params', params];
+    let json;
     try {
-      line = JSON.stringify(message);
+      json = JSON.stringify(value);
     } catch (error) {
-      throw new HostError('EINVAL', `${message.method ?? 'the response'} cannot be serialized as JSON: ${error.message}`);
+      throw new HostError('EINVAL', `${subject} cannot be serialized as JSON: ${error.message}`);
     }
-    // A UTF-16 unit is at most three bytes: only a line that might be too long is measured.
-    if (line.length * 3 > this.messageBytes && Buffer.byteLength(line) >= this.messageBytes) {
-      throw new HostError('E2BIG', `${message.method ?? 'the response'} is larger than the ${this.messageBytes} bytes that a message may have`);
+    const start = JSON.stringify(head).slice(0, -1);
+    if (json === undefined) {
+      return this.#fits(start) ? `${start}}\n` : this.#refuse(subject);
     }
-    return line + '\n';
+    if (this.#fits(json)) {
+      return `${start},"${member}":${json}}\n`;
+    }
+    if (this.messageDir === undefined) {
+      this.#refuse(subject);
+    }
+    return `${start},"${member}_file":${JSON.stringify(require('./message-files.js').writeMessageFile(this.messageDir, json))}}\n`;
+  }
+
+  // A UTF-16 unit is at most three bytes, so only a text that might be too long is measured.
+  #fits(text) {
+    const room = this.messageBytes - HEAD_BYTES;
+    return text.length * 3 <= room || Buffer.byteLength(text) <= room;
+  }
+
+  #refuse(subject) {
+    throw new HostError('E2BIG', `${subject} is larger than the ${this.messageBytes} bytes that a message may have`);
   }
 
   #read(chunk) {
@@ -119,6 +144,10 @@ class Connection {
   }
 
   #receive(line) {
+    if (this.#held !== null) {
+      this.#held.push(line);
+      return;
+    }
     let message;
     try {
       message = JSON.parse(line);
@@ -128,7 +157,30 @@ class Connection {
     }
     if (message === null || typeof message !== 'object' || Array.isArray(message)) {
       this.#answer(null, new RpcError(-32600, 'a message must be a JSON object'));
-    } else if (typeof message.method !== 'string') {
+    } else if (message.params_file !== undefined || message.result_file !== undefined) {
+      this.#receiveFile(message);
+    } else {
+      this.#dispatch(message);
+    }
+  }
+
+  async #receiveFile(message) {
+    const held = this.#held = [];
+    this.notify('file_read', { path: await require('./message-files.js').loadMessageFile(message) });
+    this.#held = null;
+    if (message.error === undefined || message.method === undefined) {
+      this.#dispatch(message);
+    } else if (message.id === undefined) {
+      process.stderr.write(`${message.error.message}\n`);
+      this.#stream.destroy(); // Without this change, the module would keep stale data.
+    } else {
+      this.#write(this.#encode({ jsonrpc: '2.0', id: message.id, error: message.error }));
+    }
+    held.forEach((line) => this.#receive(line));
+  }
+
+  #dispatch(message) {
+    if (typeof message.method !== 'string') {
       this.#settle(message);
     } else if (message.id === undefined) {
       this.#handler.notification(message.method, message.params ?? {});

@@ -52,6 +52,7 @@ async function main() {
       language: 'javascript',
       module,
       pid: process.pid,
+      message_files: true,
     }, { timeout: HELLO_TIMEOUT_MS });
   } catch (error) {
     die(`the host refused this runner: ${error.message}`);

@@ -5,7 +5,7 @@ const FIELDS = ['type', 'help', 'labels', 'buckets', 'unit'];
 const FLUSH_MS = 500;
 const SERIES_PER_MESSAGE = 1000;
 const BACKLOG_BYTES = 1024 * 1024;
-const DEFAULT_LIMIT = 1000;
+const DEFAULT_LIMIT = 50_000;
 const LONGEST_LABEL = 256;
 
 /** @typedef {{name: string, type: string, help: string, labels: string[], buckets?: number[], unit: string | null}} MetricDeclaration */

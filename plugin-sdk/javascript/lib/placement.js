@@ -1,6 +1,5 @@
 'use strict';
 
-const { readJson } = require('./json-files.js');
 const { readFixReview, readPlacementBucket, readPlacementOsd, readPreviewResult, readRuleNeeds } = require('./records.js');
 
 /** @typedef {import('../types/placement.js').PlacementChange} PlacementChange */
@@ -124,8 +123,8 @@ function writeCollection(_key, value) {
 
 /** @type {(call: Call, method: string, params: object) => Promise<any>} */
 async function callBulk(call, method, params) {
-  const { path, value } = await call(method, JSON.parse(JSON.stringify(params, writeCollection)));
-  return path === undefined ? value : readJson(path);
+  const { value } = await call(method, JSON.parse(JSON.stringify(params, writeCollection)));
+  return value;
 }
 
 /** @type {(call: Call, epoch: number, change: PlacementChange) => Promise<WhatIfResult>} */

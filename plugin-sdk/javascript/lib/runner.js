@@ -6,7 +6,6 @@ const { KNOWN } = require('./define.js');
 const { Documents } = require('./documents.js');
 const { RpcError, moduleFault, sentence, traceback } = require('./errors.js');
 const { callJob, declareJobs } = require('./jobs.js');
-const { readJson } = require('./json-files.js');
 const { loadDefinition, placeOf, sourceAt } = require('./load.js');
 const { ModuleLog } = require('./log.js');
 const { reportLostCommands } = require('./lost-commands.js');
@@ -47,7 +46,7 @@ class Runner {
   #serving = null;
   #faulted = false;
 
-  /** @param host `call(method, params, {timeout})`, `notify(method, params)`, `backlog`, and `messageBytes` to set. @param load finds the definition. */
+  /** @param host `call(method, params, {timeout})`, `notify(method, params)`, `backlog`, and `messageBytes` and `messageDir` to set. @param load finds the definition. */
   constructor(host, load = loadDefinition, clock = () => Date.now()) {
     this.#clock = clock;
     this.#host = host;
@@ -117,6 +116,7 @@ class Runner {
     this.#work = params.standby ? 'serveStandby' : 'serve';
     this.#limits = { ...this.#limits, ...params.limits };
     this.#host.messageBytes = params.limits?.message_bytes ?? this.#host.messageBytes;
+    this.#host.messageDir = params.message_dir;
     this.#log.setLevel(params.options?.log_level);
     const log = this.#log.logger(params.module);
     const call = (method, args, options) => this.#host.call(method, args, options);
@@ -124,9 +124,6 @@ class Runner {
     this.#store = new Store(params.store, call);
     const documents = new Documents(call, params.documents !== 'private');
     try {
-      if (params.store_path !== undefined) {
-        await Store.load(this.#store, readJson(params.store_path));
-      }
       this.#declared = await this.#load(params.path, params.entry, params.class);
       const options = declareOptions(this.#declared.options);
       this.#options.declare(options);

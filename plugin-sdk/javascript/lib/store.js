@@ -5,7 +5,6 @@ class Store {
   #call;
   #values;
   #writing = new Set();
-  #whileLoading;
 
   constructor(values, call) {
     this.#values = new Map(Object.entries(values ?? {}));
@@ -49,14 +48,6 @@ class Store {
     return this.#write(key, null);
   }
 
-  /** Fills a store from a promise of its values. Changes that the host pushes meanwhile are newer. */
-  static async load(store, values) {
-    const pushed = store.#whileLoading = [];
-    store.#values = new Map(Object.entries(await values));
-    store.#whileLoading = undefined;
-    pushed.forEach((change) => store.apply(change));
-  }
-
   /** Waits for the pending writes, and for those that their continuations begin. Rejects if one of them fails. */
   static async drain(store) {
     do {
@@ -67,7 +58,6 @@ class Store {
 
   /** Takes over what the host pushed. */
   apply({ set = {}, removed = [] }) {
-    this.#whileLoading?.push({ set, removed });
     for (const [key, value] of Object.entries(set)) {
       this.#push(key, value);
     }

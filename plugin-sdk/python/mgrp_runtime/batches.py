@@ -11,7 +11,6 @@ import struct
 import threading
 import time
 
-from .json_files import read_json
 from .errors import HostError
 
 TYPE_CHECKING = False
@@ -164,7 +163,7 @@ class Batches(threading.local):
         elif method == "get_metadata":
             params["compact"] = True
         result = self._request(method, params)
-        daemons: dict[Any, Any] = read_json(result["path"]) if "path" in result else result.get("daemons", {})
+        daemons: dict[Any, Any] = result.get("daemons", {})
         if method == "get_metadata":
             _resolve_bases(daemons)
         return daemons

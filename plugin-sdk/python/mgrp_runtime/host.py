@@ -12,7 +12,6 @@ from .batches import Batches, read_counter_table
 from .ceph_options import CephOptions
 from .databases import Databases
 from .documents import Documents
-from .json_files import read_json
 from .errors import HostError
 from .librados import Librados
 from .metric_store import DEFAULT_SERIES, MetricStore
@@ -74,7 +73,7 @@ class Host:
         self.release: str = init.get("release") or ""
         self.data_dir: str = init.get("data_dir") or ""
         self.options = Options(stored_texts(init, "options"), self.mgr_id)
-        self.store = LocalCopy(_stored(init))
+        self.store = LocalCopy(init.get("store") or {})
         self.is_ceph_module: bool = init.get("documents") == "private"
         """Written for ceph-mgr, without a manifest: it is allowed everything, and expects of every call what ceph-mgr does."""
         self._documents = Documents(channel.request, not self.is_ceph_module, scope.current().documents())
@@ -154,9 +153,8 @@ class Host:
     # -- arithmetic with the OSD map, as it is when the host is asked
 
     def bulk(self, method: str, params: "Any") -> "Any":
-        """A result that the host passes as a file when it is large."""
-        reply = self._channel.request(method, params)
-        return read_json(reply["path"]) if "path" in reply else reply["value"]
+        """The result of a call about the placement model."""
+        return self._channel.request(method, params)["value"]
 
     def placement(self, pool: int, draft: "Mapping[str, Any]", epoch: int, selection: "Mapping[str, int]") -> "Dict[str, Any]":
         """The mapping of one PG (`seed` in `selection`), or a page of a pool's mappings (`first`)."""
@@ -376,13 +374,6 @@ class Host:
                 if e.errno != errno.EAGAIN or time.monotonic() > patience:
                     raise
             time.sleep(0.1)
-
-
-def _stored(init: "Mapping[str, Any]") -> "Mapping[str, str]":
-    if "store_path" not in init:
-        return init.get("store") or {}
-    with open(init["store_path"], "rb") as file:
-        return json.load(file)
 
 
 def _find_non_finite(command: "Any") -> "Optional[str]":

@@ -28,10 +28,10 @@ if TYPE_CHECKING:
     import socket
     from typing import Any, Callable, Dict, NoReturn, Optional, Set
 
-_REMOTE_THREADS = 8
+# ceph-mgr runs a `remote` call on its caller's thread, so a slow one must not delay another.
+_REMOTE_THREADS = 1024
 _SERVE_GRACE = 1.0
 _MAX_ERROR_LENGTH = 256 * 1024
-_ENVELOPE = 128  # bytes of a message around its result
 
 log = logging.getLogger("mgrp")
 
@@ -83,7 +83,7 @@ class Runner:
 
         self.connection.post("hello", {
             "token": token, "protocol": {"min": PROTOCOL, "max": PROTOCOL}, "sdk": "python/" + VERSION,
-            "language": "python", "module": module, "pid": os.getpid()}, greeted)
+            "language": "python", "module": module, "pid": os.getpid(), "message_files": True}, greeted)
 
     def close(self) -> None:
         """Let its threads go, where the process does not end with it."""
@@ -140,9 +140,6 @@ class Runner:
                     self._flush_metrics()
                 if not isinstance(result, bytes):
                     result = encode(result)
-                if len(result) > self.connection.message_bytes - _ENVELOPE:
-                    raise ProtocolFailure("the response has %d bytes; the limit for one message is %d"
-                                          % (len(result), self.connection.message_bytes), errno=-errno.E2BIG)
             except ProtocolFailure as e:
                 if self._take(number):
                     self.connection.fail(number, str(e), e.code, e.data)
@@ -217,6 +214,7 @@ class Runner:
             return
         limits = params.get("limits") or {}
         self.connection.message_bytes = limits.get("message_bytes") or self.connection.message_bytes
+        self.connection.message_dir = params.get("message_dir")
         self._reply_bytes = limits.get("reply_bytes") or self._reply_bytes
         self._host = host_module.Host(self.connection, params, self._completions.submit)
         host_module.use(self._host)

@@ -12,6 +12,7 @@ import sys
 import threading
 from _thread import allocate_lock
 
+from . import message_files
 from .errors import CALL_FAILED, PARSE_ERROR, HostError
 from .kept_sockets import KeptSockets
 
@@ -23,6 +24,10 @@ MESSAGE_BYTES = 16 * 1024 * 1024
 _DESCRIPTOR_BYTES = 4
 # A debugger also pauses the thread that reads the responses.
 CALL_TIMEOUT = 30 * 86400.0 if "MGRP_DEBUG" in os.environ else 120.0
+
+# The host applies the called module's own deadline to these, and Ceph's modules have none.
+_CALLS_WITHOUT_TIMEOUT = ("remote", "call_route")
+_HEAD_BYTES = 128  # More than a message needs around its parameters or result.
 
 # For the action log. Each kind of request has its own threads; the module's own threads count as `serve`.
 _TRIGGERED_CALLS = ("send_command", "remote", "set_module_option", "start_job")
@@ -75,6 +80,7 @@ class Connection:
         self._closed = False
         self._reader = 0
         self.message_bytes = MESSAGE_BYTES
+        self.message_dir: "Optional[str]" = None
         self.sockets = KeptSockets(self.request, self.notify)
 
     # -- towards the host
@@ -85,7 +91,7 @@ class Connection:
             raise RuntimeError("%s cannot be called on the thread that reads responses: it would deadlock" % method)
         call = _Call(method, None)
         number = self._start(call, params)
-        if not call.lock.acquire(timeout=timeout):
+        if not call.lock.acquire(timeout=-1 if method in _CALLS_WITHOUT_TIMEOUT else timeout):
             self._calls.pop(number, None)
             raise HostError("the manager did not respond to %s within %g seconds" % (method, timeout), errno.ETIMEDOUT)
         if call.error is not None:
@@ -97,11 +103,16 @@ class Connection:
         self._start(_Call(method, done), params)
 
     def notify(self, method: str, params: "Any") -> None:
-        self._send(encode({"jsonrpc": "2.0", "method": method, "params": params}))
+        self._send(self._line(b'"method":%s,"params' % encode(method), encode(params), method))
 
     def answer(self, number: int, result: bytes) -> None:
-        """Answer with a result that is encoded already: whoever made it has looked at its size."""
-        self._send(b'{"jsonrpc":"2.0","id":%d,"result":%s}' % (number, result))
+        """Respond with a result that is encoded already, or with an error if it is too large to send."""
+        try:
+            line = self._line(b'"id":%d,"result' % number, result, "the response")
+        except HostError as e:
+            self.fail(number, str(e), data={"errno": -e.errno})
+        else:
+            self._send(line)
 
     def fail(self, number: "Optional[int]", message: str, code: int = CALL_FAILED,
              data: "Optional[Dict[str, Any]]" = None) -> None:
@@ -115,10 +126,7 @@ class Connection:
         if call.method in _TRIGGERED_CALLS:
             params = dict(params, trigger=_TRIGGERS.get(threading.current_thread().name, "serve"))
             params.update(getattr(_handling, "fields", ()))
-        line = encode({"jsonrpc": "2.0", "id": number, "method": call.method, "params": params})
-        if len(line) >= self.message_bytes:
-            raise HostError("%s would send %d bytes; the limit for one message is %d"
-                            % (call.method, len(line), self.message_bytes), errno.E2BIG)
+        line = self._line(b'"id":%d,"method":%s,"params' % (number, encode(call.method)), encode(params), call.method)
         self._calls[number] = call
         if self._closed:
             self._calls.pop(number, None)
@@ -129,6 +137,15 @@ class Connection:
             self._calls.pop(number, None)
             raise
         return number
+
+    def _line(self, head: bytes, value: bytes, subject: str) -> bytes:
+        """`head` ends in the middle of the value's name, which gets a suffix if the value goes into a file."""
+        if len(value) + _HEAD_BYTES <= self.message_bytes:
+            return b'{"jsonrpc":"2.0",%s":%s}' % (head, value)
+        if self.message_dir is None:
+            raise HostError("%s would send %d bytes; the limit for one message is %d"
+                            % (subject, len(value), self.message_bytes), errno.E2BIG)
+        return b'{"jsonrpc":"2.0",%s_file":%s}' % (head, encode(message_files.write(self.message_dir, value)))
 
     def _send(self, line: bytes) -> None:
         try:
@@ -207,6 +224,13 @@ class Connection:
             self.fail(None, "not a message: expected an object", PARSE_ERROR)
             return
         method = message.get("method")
+        if "params_file" in message or "result_file" in message:
+            message_files.load(message, self.notify)
+            if method is not None and "error" in message:
+                if "id" not in message:
+                    raise HostError.from_wire(method, message["error"])  # Without this change, the module would keep stale data.
+                self._send(encode({"jsonrpc": "2.0", "id": message["id"], "error": message["error"]}))
+                return
         if method is not None:
             self._on_message(method, message.get("params"), message.get("id"))
             return

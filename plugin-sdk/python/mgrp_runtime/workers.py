@@ -3,17 +3,22 @@
 from __future__ import annotations
 
 import threading
-from _queue import SimpleQueue
+from _queue import Empty, SimpleQueue
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Callable
 
+_IDLE_SECONDS = 30.0
+
 
 class Workers:
-    """Runs jobs on at most `limit` threads, in order; refuses when `bound` jobs wait already."""
+    """Runs jobs on at most `limit` threads, in order; refuses when `bound` jobs wait already.
 
-    def __init__(self, name: str, limit: int = 1, bound: int = 1024):
+    The default `bound` is the number of calls that the host lets a module have in progress, so none of their completions is refused.
+    """
+
+    def __init__(self, name: str, limit: int = 1, bound: int = 65536):
         self.name = name
         self.limit = limit
         self.bound = bound
@@ -38,8 +43,10 @@ class Workers:
             except BaseException:
                 with self._lock:  # Later jobs must not wait for a thread that does not exist.
                     self._threads -= 1
-                    self._waiting -= 1
-                raise
+                    is_stranded = self._threads == 0
+                    self._waiting -= is_stranded
+                if is_stranded:
+                    raise
         self._jobs.put(job)
         return True
 
@@ -55,13 +62,24 @@ class Workers:
     def close(self) -> None:
         """Each thread ends after the job that it has."""
         self._closed = True
-        for _ in range(self.limit):
+        for _ in range(max(1, self._threads)):
             self._jobs.put(lambda: None)
 
+    def _retire(self) -> bool:
+        with self._lock:
+            is_spare = self._threads > 1 and not self._waiting
+            self._threads -= is_spare
+            return is_spare
+
     def _run(self) -> None:
-        get = self._jobs.get
         while not self._closed:
-            job = get()
+            try:
+                # After a burst, all threads but one exit. That one waits without a timeout, so an idle module does not wake up.
+                job = self._jobs.get(timeout=_IDLE_SECONDS if self._threads > 1 else None)
+            except Empty:
+                if self._retire():
+                    return
+                continue
             with self._lock:
                 self._waiting -= 1
                 self._busy += 1

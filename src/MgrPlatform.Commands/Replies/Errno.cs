@@ -21,6 +21,7 @@ public static class Errno
     public const int NotSupported = 95;        // EOPNOTSUPP
     public const int AddressInUse = 98;        // EADDRINUSE
     public const int AddressNotAvailable = 99; // EADDRNOTAVAIL
+    public const int NoBufferSpace = 105;      // ENOBUFS
     public const int NotConnected = 107;       // ENOTCONN
     public const int TimedOut = 110;           // ETIMEDOUT
     public const int ConnectionRefused = 111;  // ECONNREFUSED

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Text;
 
 namespace MgrPlatform.Linux.Sandbox;
@@ -18,13 +17,11 @@ internal sealed unsafe class PinnedFile : IDisposable
     /// <summary>A path for the calls that do not accept an O_PATH descriptor. For a symbolic link, it names the link itself.</summary>
     public byte[] ProcPath => ToBytes($"/proc/self/fd/{_descriptor}");
 
-    private static int OpenNoFollow => RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 0x8000 : 0x20000;
-
     public static byte[] ToBytes(string text) => Encoding.Latin1.GetBytes(text + '\0');
 
     public static PinnedFile Open(string path, bool followsLink = true, PinnedFile? directory = null)
     {
-        var flags = Libc.PathOnly | Libc.CloseOnExec | (followsLink ? 0 : OpenNoFollow);
+        var flags = Libc.PathOnly | Libc.CloseOnExec | (followsLink ? 0 : Libc.NoFollow);
         fixed (byte* name = ToBytes(path))
         {
             var descriptor = Libc.Call(SystemCall.OpenAt, directory?._descriptor ?? CurrentDirectory, (nint)name, flags);

@@ -24,6 +24,7 @@ internal sealed class ChangeCalls(
 {
     private readonly ModuleArguments _arguments = new(env.Backend, modules, commands);
     private readonly CommandOrder _order = new();
+    private readonly MonitorWindow _window = new();
 
     public void Register(FeatureRegistry registry)
     {
@@ -61,7 +62,8 @@ internal sealed class ChangeCalls(
 
             ModuleArguments.RestoreUndefined(target, request, parameters);
             var (converted, misfit) = await _arguments.ValidateAsync(caller, target, request, cancellationToken);
-            return SendRequestAsync(caller, target, converted, misfit, parameters, cancellationToken);
+            Task<Action<Utf8JsonWriter>?> SendAsync() => SendRequestAsync(caller, target, converted, misfit, parameters, cancellationToken);
+            return IsForMonitors(target, converted) ? await _window.StartAsync(caller, SendAsync, cancellationToken) : SendAsync();
         });
 
         static Action<Utf8JsonWriter> Refuse(Commands.CommandException error) =>
@@ -208,7 +210,7 @@ internal sealed class ChangeCalls(
         {
             foreach (var property in reply.EnumerateObject())
             {
-                property.WriteTo(writer);
+                LongText.Copy(writer, property.Name, property.Value);
             }
         };
     }
@@ -219,6 +221,10 @@ internal sealed class ChangeCalls(
     /// </summary>
     private static bool IsDeniedByMonitors(CommandTarget target, CommandRequest request) =>
         !target.IsDaemon && CommandCatalog.Manager.Table.Find(request.Prefix)?.Declaration.Service is "pg" or "service";
+
+    /// <summary>False for a command that the monitors pass on to a module, which may need hours for it.</summary>
+    private bool IsForMonitors(CommandTarget target, CommandRequest request) =>
+        target is { Type: "mon", IsDaemon: false } && commands.Table.Find(request.Prefix) is null;
 
     /// <summary>The module whose code runs for a command, and the trigger in its action log.</summary>
     private static (string Module, string Trigger)? FindHandler(ModuleAgent? owner, CommandRequest request)
@@ -234,15 +240,7 @@ internal sealed class ChangeCalls(
     private static void Write(Utf8JsonWriter writer, CommandResult result)
     {
         writer.WriteNumber("retval", result.Code);
-        if (System.Text.Unicode.Utf8.IsValid(result.Output.Span))
-        {
-            writer.WriteString("stdout", result.Output.Span);
-        }
-        else
-        {
-            writer.WriteBase64String("stdout_base64", result.Output.Span);
-        }
-
+        LongText.Write(writer, "stdout", result.Output.Span);
         writer.WriteString("stderr", result.Status);
     }
 
@@ -298,8 +296,7 @@ internal sealed class ChangeCalls(
             {
                 if (parameters.TryGetProperty(name, out var value))
                 {
-                    writer.WritePropertyName(name);
-                    value.WriteTo(writer);
+                    LongText.Copy(writer, name, value);
                 }
             }
         }

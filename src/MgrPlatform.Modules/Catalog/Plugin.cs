@@ -12,6 +12,7 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
     private static readonly PluginLimits CephLimits = new()
     {
         Concurrency = 1,
+        QueueLength = 10_000, // More than the manager admits.
         CommandDeadline = Timeout.InfiniteTimeSpan,
         MemoryMib = ContainerMemory.Fit(4096),
         StartTimeout = TimeSpan.FromSeconds(60),

@@ -20,7 +20,7 @@ public sealed record PluginLimits
     public bool HasDeadline => CommandDeadline != Timeout.InfiniteTimeSpan;
 
     /// <summary>The number of commands that may wait. Further ones fail with EAGAIN.</summary>
-    public int QueueLength { get; init; } = 128;
+    public int QueueLength { get; init; } = 4096;
 
     /// <summary>The number of commands that the module handles concurrently.</summary>
     public int Concurrency { get; init; } = 64;
@@ -32,5 +32,5 @@ public sealed record PluginLimits
     public TimeSpan ShutdownTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Series of all its metrics together. A histogram's series counts as its buckets and three more.</summary>
-    public int MetricSeries { get; init; } = 1000;
+    public int MetricSeries { get; init; } = 50_000;
 }

@@ -35,11 +35,11 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         registry.AddCall("get", GetAsync, onStandby: true);
         Add("get_counters", CountersDocument, parameters => GetCounters(parameters));
         Add("get_counter_table", CountersDocument, _ => GetCounterTable());
-        Add("get_counter", CountersDocument, parameters => GetCounter(parameters));
+        Add("get_counter", CountersDocument, GetCounter);
         Add("get_perf_schema", CountersDocument, parameters => GetPerfSchema(parameters));
         Add("get_server", "servers", GetServer);
-        Add("get_metadata", "metadata", parameters => GetMetadata(parameters));
-        Add("get_daemon_status", "metadata", parameters => GetDaemonStatus(parameters), data: "daemon_status");
+        Add("get_metadata", "metadata", GetMetadata);
+        Add("get_daemon_status", "metadata", GetDaemonStatus, data: "daemon_status");
         registry.AddStep("documents", () =>
         {
             files.RemoveOld();
@@ -161,7 +161,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         return writer => writer.WriteString("path", path);
     }
 
-    private Action<Utf8JsonWriter> GetCounter(JsonElement parameters)
+    private RpcReply GetCounter(JsonElement parameters)
     {
         if (Flag(parameters, "all"))
         {
@@ -170,7 +170,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
 
         var counter = Backend.FindDaemon(Key(parameters))?.Counters.GetValueOrDefault(Text(parameters, "path"));
         var samples = counter?.Samples() ?? [];
-        return writer =>
+        return new RpcReply(writer =>
         {
             writer.WriteStartArray("samples");
             foreach (var sample in samples)
@@ -187,7 +187,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
             }
 
             writer.WriteEndArray();
-        };
+        });
     }
 
     private Action<Utf8JsonWriter> GetPerfSchema(JsonElement parameters)
@@ -244,7 +244,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
             IsWhole: true);
     }
 
-    private Action<Utf8JsonWriter> GetMetadata(JsonElement parameters)
+    private RpcReply GetMetadata(JsonElement parameters)
     {
         var recorded = FindRecordedDaemons("metadata");
         if (Flag(parameters, "all"))
@@ -257,10 +257,10 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
 
         var key = Key(parameters);
         var daemon = recorded is null ? Backend.FindDaemon(key) : recorded.FirstOrDefault(known => known.Key == key);
-        return writer => WriteTexts(writer, "metadata", daemon?.Metadata);
+        return new RpcReply(writer => WriteTexts(writer, "metadata", daemon?.Metadata));
     }
 
-    private Action<Utf8JsonWriter> GetDaemonStatus(JsonElement parameters)
+    private RpcReply GetDaemonStatus(JsonElement parameters)
     {
         if (Flag(parameters, "all"))
         {
@@ -268,7 +268,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         }
 
         var daemon = Backend.FindDaemon(Key(parameters));
-        return writer => WriteTexts(writer, "status", daemon?.Status);
+        return new RpcReply(writer => WriteTexts(writer, "status", daemon?.Status));
     }
 
     private IEnumerable<DaemonState> OfType(JsonElement parameters, IReadOnlyCollection<DaemonState>? daemons = null)
@@ -277,20 +277,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         return (daemons ?? Backend.Daemons).Where(daemon => daemon.Key.Type == type);
     }
 
-    private Action<Utf8JsonWriter> WriteBatch(ReadOnlyMemory<byte> json)
-    {
-        if (json.Length > env.Options.InlineDocumentBytes)
-        {
-            var path = files.PathOfOnce("daemons", json);
-            return writer => writer.WriteString("path", path);
-        }
-
-        return writer =>
-        {
-            writer.WritePropertyName("daemons");
-            writer.WriteRawValue(json.Span, skipInputValidation: true);
-        };
-    }
+    private static RpcReply WriteBatch(ReadOnlyMemory<byte> json) => RpcReply.OfLargeValue("daemons", json);
 
     private static void WriteNothing(Utf8JsonWriter writer)
     {

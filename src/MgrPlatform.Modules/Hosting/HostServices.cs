@@ -58,10 +58,9 @@ public static class HostServices
         .AddScoped(static s => new SharedGroup(s.Get<HostEnvironment>(), s.Get<RunFolder>().FullName))
         .AddScoped(static _ => new BuildInputs())
         .AddScoped(static s => new ModuleRuntimes(
-            s.Get<HostEnvironment>(), s.Get<RunFolder>().FullName, s.Get<SharedGroup>(), s.Get<BuildInputs>()))
+            s.Get<HostEnvironment>(), s.Get<RunFolder>(), s.Get<SharedGroup>(), s.Get<BuildInputs>()))
         .AddScoped(static s => new RunLauncher(
-            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleSecrets>(), s.Get<DocumentFiles>(),
-            s.Get<Func<RunnerStart, IRuntime>>()))
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleSecrets>(), s.Get<Func<RunnerStart, IRuntime>>()))
         .AddScoped(static s => new LogRouter(s.Get<HostEnvironment>()))
         .AddScoped(static s => new AgentFactory(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleCommandTable>(), s.Get<CallerSessions>(),
@@ -89,7 +88,7 @@ public static class HostServices
         .AddFeature(static s => new ReportCalls(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>()))
         .AddFeature(static s => new ReadCalls(s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<DocumentFiles>()))
         .AddFeature(static s => new PerfQueryCalls(s.Get<HostEnvironment>(), s.Get<RunReports>()))
-        .AddFeature(static s => new PlacementCalls(s.Get<HostEnvironment>(), s.Get<DocumentFiles>()))
+        .AddFeature(static s => new PlacementCalls(s.Get<HostEnvironment>()))
         .AddFeature(static s => new SettingCalls(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<ActionGate>()))
         .AddFeature(static s => new ChangeCalls(

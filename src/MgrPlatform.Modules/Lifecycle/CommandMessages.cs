@@ -1,7 +1,7 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Findings;
 using MgrPlatform.Modules.Tables;
 
@@ -27,16 +27,12 @@ internal static class CommandMessages
 
         writer.WritePropertyName("cmd");
         command.WriteTo(writer);
-        if (Utf8.IsValid(request.Input.Span))
-        {
-            writer.WriteString("inbuf", request.Input.Span);
-        }
-        else
+        if (!Utf8.IsValid(request.Input.Span))
         {
             writer.WriteString("inbuf", "");
-            writer.WriteBase64String("inbuf_base64", request.Input.Span);
         }
 
+        LongText.Write(writer, "inbuf", request.Input.Span);
         writer.WriteNumber("session", session);
     }
 
@@ -91,7 +87,7 @@ internal static class CommandMessages
             return false;
         }
 
-        output = Encoding.UTF8.GetBytes(text.GetString()!);
+        output = LongText.Read(text);
         return true;
     }
 }

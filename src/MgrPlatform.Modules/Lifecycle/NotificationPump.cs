@@ -12,7 +12,9 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// </summary>
 internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types, TimeProvider time, Action<string, string> onFailure)
 {
-    private const int QueueLength = 256;
+    /// <summary>A balancer plan causes a notification for each OSD, and <c>restful</c> waits for the one of its own command.</summary>
+    public const int QueueLength = 32_768;
+
     private readonly Dictionary<string, TypeState> _types = types.Distinct()
         .ToDictionary(type => type, _ => new TypeState(), StringComparer.Ordinal);
     private long _dropped;

@@ -4,7 +4,6 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Runtimes.Sampling;
 using MgrPlatform.Modules.Settings;
@@ -55,14 +54,13 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
         ImmutableInterlocked.Update(ref _loading, runners => runners.Add(runner));
         try
         {
-            var entry = (runner as ChildRunner)?.Entry;
             RunnerCall call;
             lock (_pushOrder)
             {
                 _runners.Add(runner);
                 IEnumerable<KeyValuePair<string, string>> remaining = [];
                 call = runner.Begin(
-                    "initialize", writer => remaining = shared.Launcher.WriteInitialize(writer, start, entry, purpose));
+                    "initialize", writer => remaining = shared.Launcher.WriteInitialize(writer, start, runner, purpose));
                 PairChanges.Send(runner, PairChanges.Store, remaining!);
             }
 

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
@@ -14,12 +14,10 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// <summary>What the starts of all runs share: the runtimes, the limits on parallel starts, and the <c>initialize</c> request.</summary>
 #pragma warning disable CA1001 // An upgrade can outlive its term. Disposing the semaphore would leave it waiting there forever.
 internal sealed class RunLauncher(
-    HostEnvironment env, FeatureRegistry features, ModuleSecrets secrets, DocumentFiles files, Func<RunnerStart, IRuntime> runtimeFor)
+    HostEnvironment env, FeatureRegistry features, ModuleSecrets secrets, Func<RunnerStart, IRuntime> runtimeFor)
 #pragma warning restore CA1001
 {
     private const int InitializeReserve = 8192; // For the members after 'store'.
-
-    private long _lastVersion;
 
     public StartSlots Slots { get; } = new(env.Options.ParallelStarts, env.Time);
 
@@ -45,14 +43,14 @@ internal sealed class RunLauncher(
     /// <summary>Writes the params of <c>initialize</c> (plugin-sdk/protocol, 3.1).</summary>
     /// <returns>The stored pairs that must follow as notifications.</returns>
     public IEnumerable<KeyValuePair<string, string>> WriteInitialize(
-        Utf8JsonWriter writer, RunnerStart start, string? entry, RunPurpose purpose)
+        Utf8JsonWriter writer, RunnerStart start, IRunner runner, RunPurpose purpose)
     {
         var plugin = start.Plugin;
         var identity = env.Backend.Identity;
         writer.WriteNumber("protocol", 1);
         writer.WriteString("module", plugin.Name);
         writer.WriteString("path", start.Folder);
-        writer.WriteString("entry", entry);
+        writer.WriteString("entry", (runner as ChildRunner)?.Entry);
         writer.WriteNull("class");
         writer.WriteBoolean("describe", purpose == RunPurpose.Describe);
         writer.WriteBoolean("standby", purpose == RunPurpose.Standby);
@@ -65,11 +63,17 @@ internal sealed class RunLauncher(
         WritePairs(writer, stored, StoreKey.PrefixOf(plugin.Name));
         NormalizedOptions.Write(writer, stored.Below(StoreKey.PrefixOf(plugin.Name)));
         WriteLevel(writer, start);
-        var remaining = WriteStore(writer, plugin);
+        var remaining = WriteStore(writer, plugin, runner);
         writer.WriteString("documents", plugin.IsCephPlugin ? "private" : "shared");
+        if (runner is ChildRunner { MessageFolder: { } messages })
+        {
+            writer.WriteString("message_dir", messages);
+        }
+
+        var connection = env.Options.Connection;
         writer.WriteStartObject("limits");
-        writer.WriteNumber("message_bytes", start.ConnectionLimits(env.Options).MessageBytes);
-        writer.WriteNumber("reply_bytes", env.Options.Connection.MessageBytes - (64 * 1024));
+        writer.WriteNumber("message_bytes", connection.MessageBytes);
+        writer.WriteNumber("reply_bytes", (runner.SendsLargeMessages ? connection.FileBytes : connection.MessageBytes) - (64 * 1024));
         writer.WriteNumber("concurrency", plugin.Limits.Concurrency);
         writer.WriteNumber("metric_series", plugin.Limits.MetricSeries);
         writer.WriteEndObject();
@@ -92,23 +96,16 @@ internal sealed class RunLauncher(
         }
     }
 
-    /// <summary>A store can be larger than a message. The SDKs then read a file, which other runners may not know about.</summary>
-    private IEnumerable<KeyValuePair<string, string>> WriteStore(Utf8JsonWriter writer, Plugin plugin)
+    /// <summary>A store can be longer than a line. A runner that takes no large messages then gets it in notifications.</summary>
+    private IEnumerable<KeyValuePair<string, string>> WriteStore(Utf8JsonWriter writer, Plugin plugin, IRunner runner)
     {
         var (store, prefix) = (env.Backend.Store, StoreKey.PrefixOf(plugin.Name));
         var json = JsonBytes.Write(pairs => WritePairs(pairs, store, prefix));
-        var readsFile = plugin.Language != PluginLanguage.Executable;
         var room = env.Options.Connection.MessageBytes - writer.BytesCommitted - writer.BytesPending - InitializeReserve;
-        var isInline = json.Length <= (readsFile ? room / 2 : room);
+        var isIncluded = runner.TakesLargeMessages || json.Length <= room;
         writer.WritePropertyName("store");
-        writer.WriteRawValue(isInline ? json.Span : "{}"u8, skipInputValidation: true);
-        if (!isInline && readsFile)
-        {
-            var document = new Document($"store {plugin.Name}", Interlocked.Increment(ref _lastVersion), () => json);
-            writer.WriteString("store_path", files.PathOf(document, plugin.Limits.StartTimeout));
-        }
-
-        return isInline || readsFile ? [] : store.Below(prefix);
+        writer.WriteRawValue(isIncluded ? json.Span : "{}"u8, skipInputValidation: true);
+        return isIncluded ? [] : store.Below(prefix);
     }
 
     private static void WritePairs(Utf8JsonWriter writer, KeySnapshot pairs, string prefix)

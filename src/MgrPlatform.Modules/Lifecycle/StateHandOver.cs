@@ -11,8 +11,10 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// <summary>Keeps the state that a run has exported in a reload, until the run that opens next imports it. Thread-safe.</summary>
 internal sealed class StateHandOver(ModuleLog log, TimeProvider time)
 {
-    /// <summary>Well below the limit of a message, which also has to hold the request around the state.</summary>
-    private const int MaxStateSize = 8 << 20;
+    private const int MaxStateSize = 128 << 20;
+
+    /// <summary>For a runner that takes no large messages. Its line also has to hold the request around the state.</summary>
+    private const int MaxInlineSize = 8 << 20;
 
     private byte[]? _state;
 
@@ -27,6 +29,12 @@ internal sealed class StateHandOver(ModuleLog log, TimeProvider time)
     {
         if (Interlocked.Exchange(ref _state, null) is not { } state || !successor.Declarations.ImportsState)
         {
+            return false;
+        }
+
+        if (state.Length > MaxInlineSize && !successor.Runner.TakesLargeMessages)
+        {
+            WarnOfSize(MaxInlineSize);
             return false;
         }
 
@@ -55,15 +63,17 @@ internal sealed class StateHandOver(ModuleLog log, TimeProvider time)
 
         if (JsonMarshal.GetRawUtf8Value(state).Length > MaxStateSize)
         {
-            log.Write(
-                LogLevel.Warning,
-                ModuleLog.HostSource,
-                $"the new code starts without state, because the exported state is larger than {MaxStateSize >> 20} MiB");
+            WarnOfSize(MaxStateSize);
             return null;
         }
 
         return state;
     }
+
+    private void WarnOfSize(int limit) => log.Write(
+        LogLevel.Warning,
+        ModuleLog.HostSource,
+        $"the new code starts without state, because the exported state is larger than {limit >> 20} MiB");
 
     /// <returns>Why the successor must not continue; null when it has the state or has exited.</returns>
     private async Task<string?> SendAsync(ModuleRun successor, byte[] state)

@@ -3,7 +3,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using static MgrPlatform.Modules.Basics.CallParameters;
@@ -11,7 +11,7 @@ using static MgrPlatform.Modules.Basics.CallParameters;
 namespace MgrPlatform.Modules.Placement;
 
 /// <summary>OSD map calculations. They run in the host, where they are fast and shared by modules of every language.</summary>
-internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) : IHostFeature, IDisposable
+internal sealed class PlacementCalls(HostEnvironment env) : IHostFeature, IDisposable
 {
     private const string ModelCapability = "placement";
     private const int MaxMoves = 10_000;
@@ -104,7 +104,7 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
         };
     }
 
-    private async Task<Action<Utf8JsonWriter>?> GetModelAsync(
+    private async ValueTask<RpcReply> GetModelAsync(
         ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var placement = RequirePlacement(caller, ModelCapability);
@@ -113,7 +113,7 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
         return await WriteAsync(json => placement.Open(0).WriteModel(json, error), cancellationToken);
     }
 
-    private async Task<Action<Utf8JsonWriter>?> AssessAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    private async ValueTask<RpcReply> AssessAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var placement = RequirePlacement(caller, ModelCapability);
         var request = ChangeReader.Assessment(parameters);
@@ -126,7 +126,7 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
     }
 
     // The module has just loaded the model, which has fetched the statistics or found that no manager has them.
-    private async Task<Action<Utf8JsonWriter>?> ReviewAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    private async ValueTask<RpcReply> ReviewAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var placement = RequirePlacement(caller, ModelCapability);
         var fixes = ChangeReader.Fixes(parameters);
@@ -149,7 +149,7 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
         }
     }
 
-    private async Task<Action<Utf8JsonWriter>?> WhatIfAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    private async ValueTask<RpcReply> WhatIfAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var placement = RequirePlacement(caller, ModelCapability);
         var change = ChangeReader.Change(parameters);
@@ -158,23 +158,8 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
         return await WriteAsync(json => placement.Open(epoch).WriteWhatIf(json, change), cancellationToken);
     }
 
-    private Task<Action<Utf8JsonWriter>> WriteAsync(Action<Utf8JsonWriter> write, CancellationToken cancellationToken) =>
-        ComputeAsync(() => InlineOrFile(JsonBytes.Write(write)), cancellationToken);
-
-    private Action<Utf8JsonWriter> InlineOrFile(ReadOnlyMemory<byte> json)
-    {
-        if (json.Length > env.Options.InlineDocumentBytes)
-        {
-            var path = files.PathOfOnce(ModelCapability, json);
-            return writer => writer.WriteString("path", path);
-        }
-
-        return writer =>
-        {
-            writer.WritePropertyName("value");
-            writer.WriteRawValue(json.Span, skipInputValidation: true);
-        };
-    }
+    private Task<RpcReply> WriteAsync(Action<Utf8JsonWriter> write, CancellationToken cancellationToken) =>
+        ComputeAsync(() => RpcReply.OfLargeValue("value", JsonBytes.Write(write)), cancellationToken);
 
     private IPlacement RequirePlacement(ModuleCalls caller, string document = "osd_map")
     {

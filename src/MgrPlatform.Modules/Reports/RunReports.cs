@@ -12,8 +12,8 @@ namespace MgrPlatform.Modules.Reports;
 /// </summary>
 internal sealed class RunReports(IModuleBackend backend)
 {
-    private const int MaxProgressEvents = 1000;
-    private const int MaxProgressBytes = 256 << 10;
+    private const int MaxProgressEvents = 16_384;
+    private const int MaxProgressBytes = 4096 << 10;
     private const int MaxServices = 8;
 
     private static readonly string ProgressLimit = $"{MaxProgressEvents} progress events with {MaxProgressBytes >> 10} KiB of text";
@@ -24,6 +24,7 @@ internal sealed class RunReports(IModuleBackend backend)
     private readonly Dictionary<string, (string Module, int Run)> _uris = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ProgressOwner> _progress = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string?> _healthExcess = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (int Events, int Bytes)> _progressTotals = new(StringComparer.Ordinal);
     private readonly HashSet<string> _progressExcess = new(StringComparer.Ordinal);
 
     public RunQueries Queries { get; } = new(backend);
@@ -98,14 +99,17 @@ internal sealed class RunReports(IModuleBackend backend)
             }
 
             var bytes = Encoding.UTF8.GetByteCount(progress.Id) + Encoding.UTF8.GetByteCount(progress.Message);
-            var others = _progress.Where(known => known.Value.Module == progress.Owner && known.Key != progress.Id).ToList();
-            if (others.Count >= MaxProgressEvents || others.Sum(static known => known.Value.Bytes) + bytes > MaxProgressBytes)
+            var (events, totalBytes) = _progressTotals.GetValueOrDefault(progress.Owner);
+            var replaced = _progress.GetValueOrDefault(progress.Id);
+            (events, totalBytes) = (events + (replaced is null ? 1 : 0), totalBytes + bytes - (replaced?.Bytes ?? 0));
+            if (events > MaxProgressEvents || totalBytes > MaxProgressBytes)
             {
                 _progressExcess.Add(progress.Owner);
                 throw new ModuleCallException(
                     -Errno.TryAgain, $"module '{progress.Owner}' has reached its limit of {ProgressLimit}; complete some");
             }
 
+            _progressTotals[progress.Owner] = (events, totalBytes);
             _progress[progress.Id] = new ProgressOwner(progress.Owner, run, bytes);
             backend.UpdateProgress(progress);
         }
@@ -118,7 +122,7 @@ internal sealed class RunReports(IModuleBackend backend)
         {
             if (!IsOfAnother(module, id))
             {
-                _progress.Remove(id);
+                RemoveProgress(id);
                 _progressExcess.Remove(module);
                 backend.CompleteProgress(id);
             }
@@ -163,9 +167,18 @@ internal sealed class RunReports(IModuleBackend backend)
     {
         foreach (var (id, owner) in _progress.Where(entry => isMeant(entry.Value)).ToList())
         {
-            _progress.Remove(id);
+            RemoveProgress(id);
             _progressExcess.Remove(owner.Module);
             backend.CompleteProgress(id);
+        }
+    }
+
+    private void RemoveProgress(string id)
+    {
+        if (_progress.Remove(id, out var removed))
+        {
+            var (events, bytes) = _progressTotals[removed.Module];
+            _progressTotals[removed.Module] = (events - 1, bytes - removed.Bytes);
         }
     }
 

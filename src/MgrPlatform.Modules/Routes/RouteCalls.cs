@@ -36,7 +36,7 @@ internal sealed class RouteCalls(
         }
 
         var reply = await ForwardAsync(caller, parameters, cancellationToken);
-        return new RpcReply(reply.Write) { WaitsForRoom = true };
+        return new RpcReply(reply.Write);
     }
 
     private async Task<RouteReply> ForwardAsync(ModuleCalls? sender, JsonElement parameters, CancellationToken cancellationToken)

@@ -13,6 +13,7 @@ namespace MgrPlatform.Modules.Routes;
 /// <param name="Headers">With lowercase names, and always with <c>content-type</c>.</param>
 internal sealed partial record RouteReply(int Status, Dictionary<string, string> Headers, byte[] Body)
 {
+    private const int MaxBodySize = 64 << 20;
     private const int MaxHeaders = 64;
     private const int MaxHeaderLength = 4096;
 
@@ -31,9 +32,9 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
         }
 
         var (body, contentType) = ReadBody(response, warn);
-        if (body.Length > ForwardedRequest.MaxBodySize)
+        if (body.Length > MaxBodySize)
         {
-            throw new FormatException($"its body has {body.Length} bytes; at most {ForwardedRequest.MaxBodySize >> 20} MiB are allowed");
+            throw new FormatException($"its body has {body.Length} bytes; at most {MaxBodySize >> 20} MiB are allowed");
         }
 
         var headers = ReadHeaders(response);
@@ -85,7 +86,7 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
         try
         {
             var body = FindingsReply.RenderForRoute(findings, json);
-            return body.Length <= ForwardedRequest.MaxBodySize ? body : throw new FormatException("they are too large");
+            return body.Length <= MaxBodySize ? body : throw new FormatException("they are too large");
         }
         catch (Exception error) when (error is FormatException or Commands.CommandException)
         {

@@ -17,21 +17,16 @@ internal sealed class DocumentFiles(string folder, string diskFolder, TimeProvid
     private const int Large = 16 * 1024 * 1024;
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(60);
 
-    // For large files, and for those that have only one reader.
+    // For large files.
     private static readonly TimeSpan ShortGrace = TimeSpan.FromSeconds(10);
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Name, long Version), DocumentFile> _files = [];
     private readonly ConcurrentDictionary<string, long> _sizesOnDisk = new(StringComparer.Ordinal);
     private long _lastFile;
-    private long _lastOnce;
 
     public string Folder => folder;
 
     public string PathOf(Document document) => PathOf(document, document.IsStreamed || document.Json.Length >= Large ? ShortGrace : Grace);
-
-    /// <summary>A file for a result that no other call shares.</summary>
-    public string PathOfOnce(string name, ReadOnlyMemory<byte> json) =>
-        PathOf(new Document($"once {name}", Interlocked.Increment(ref _lastOnce), () => json), ShortGrace);
 
     /// <summary>Deletes the files whose time is up. The host's loop calls it, so that the last file does not stay forever.</summary>
     public void RemoveOld()
@@ -49,7 +44,7 @@ internal sealed class DocumentFiles(string folder, string diskFolder, TimeProvid
         }
     }
 
-    public string PathOf(Document document, TimeSpan grace)
+    private string PathOf(Document document, TimeSpan grace)
     {
         DocumentFile file;
         lock (_lock)

@@ -22,6 +22,12 @@ public interface IRunner : IAsyncDisposable
     /// <summary>Its memory and processes are limited, which they are only with <c>child</c> isolation.</summary>
     bool HasOwnLimits => !IsShared;
 
+    /// <summary>Whether it can receive a message that is longer than a line.</summary>
+    bool TakesLargeMessages => true;
+
+    /// <summary>Whether it can send one.</summary>
+    bool SendsLargeMessages => true;
+
     /// <summary>Its sandbox; null when it is unconfined.</summary>
     Confinement? Confinement => null;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Runtimes.Confined;
 using MgrPlatform.Modules.Runtimes.Debugging;
@@ -14,14 +15,14 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Runtimes;
 
 /// <summary>Decides how a plugin runs: on which engine, and in which process.</summary>
-internal sealed class ModuleRuntimes(HostEnvironment env, string runDirectory, SharedGroup group, BuildInputs inputs) : IAsyncDisposable
+internal sealed class ModuleRuntimes(HostEnvironment env, RunFolder folders, SharedGroup group, BuildInputs inputs) : IAsyncDisposable
 {
     private const int MaxLeaks = 100;
 
     private readonly ConcurrentQueue<string> _leaks = new();
     private readonly PluginBuilds _builds = new(env.Options, inputs);
-    private readonly PythonParents _parents = new(env, runDirectory);
-    private readonly ModuleDebugger? _debugger = env.Options.Debug is { } debug ? new(env.Options, debug, runDirectory) : null;
+    private readonly PythonParents _parents = new(env, folders.FullName);
+    private readonly ModuleDebugger? _debugger = env.Options.Debug is { } debug ? new(env.Options, debug, folders.FullName) : null;
 
     /// <summary>The runs inside the manager that could not be unloaded.</summary>
     public IEnumerable<string> Leaks => _leaks;
@@ -53,7 +54,7 @@ internal sealed class ModuleRuntimes(HostEnvironment env, string runDirectory, S
 
     private bool IsInProcess(RunnerStart start) => start.HasHostIsolation && env.Options.LoadsInProcess;
 
-    private ChildRuntime With(ILaunchPlanner planner) => new(planner, env.Options, runDirectory, PlaceAsync);
+    private ChildRuntime With(ILaunchPlanner planner) => new(planner, env.Options, folders, PlaceAsync);
 
     private async Task<IRunProcess> PlaceAsync(RunLaunch launch, CancellationToken cancellationToken)
     {

@@ -55,9 +55,6 @@ public sealed record RunnerStart(
     /// <summary>Whether the run is trusted like the manager's own code. A module that is not enabled is never trusted.</summary>
     internal bool HasHostIsolation => Plugin.IsInHost && Run != DescribingRun && Confinement is null && !UsesDebugger;
 
-    internal RpcLimits ConnectionLimits(ModuleHostOptions options) =>
-        HasHostIsolation && Plugin.Language == PluginLanguage.DotNet ? RpcLimits.ForHostIsolation : options.Connection;
-
     internal void Add(AssemblyReview review)
     {
         Warnings.AddRange(review.Warnings);

@@ -41,7 +41,7 @@ internal sealed class DocumentLinks(string documents, string onDisk, TimeProvide
     {
         foreach (var member in message.EnumerateObject())
         {
-            if (member is { Value.ValueKind: JsonValueKind.String, Name: "path" or "store_path" }
+            if (member is { Value.ValueKind: JsonValueKind.String, Name: "path" }
                 && member.Value.GetString() is { } path && FindLinkFolder(path, runDirectory) is { } folder)
             {
                 writer.WriteString(member.Name, Link(path, folder));

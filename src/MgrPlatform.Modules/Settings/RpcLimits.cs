@@ -1,26 +1,41 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
+
 namespace MgrPlatform.Modules.Settings;
 
 /// <summary>What one connection may cost the host.</summary>
 public sealed record RpcLimits
 {
-    /// <summary>Calls of a .NET module inside the manager have no such limits, so it must not meet them in a child either.</summary>
-    internal static RpcLimits ForHostIsolation { get; } = new()
-    {
-        MessageBytes = 256 << 20,
-        OutboxBytes = 1 << 30,
-        OutboxMessages = 131_072,
-        RequestsInFlight = 65_536,
-    };
-
-    /// <summary>Longest line, in bytes, either way.</summary>
+    /// <summary>Longest line, in bytes, either way. A longer message needs a file.</summary>
     public int MessageBytes { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>The bytes that may be queued for a runner that does not read. Above this, the connection is closed.</summary>
+    /// <summary>A larger value goes to a runner as a file, if the runner can read one. It parses a file faster than a long line.</summary>
+    public int InlineBytes { get; init; } = 1024 * 1024;
+
+    /// <summary>The largest file that a runner may send. The host needs about twice as much memory to handle it.</summary>
+    public int FileBytes { get; init; } = (int)Math.Min(OutputBuffer.MaxOutputLength, (long)ContainerMemory.Fit(4096) << 19);
+
+    /// <summary>The most JSON tokens in such a file. The parser needs 12 bytes for each, even for a single digit.</summary>
+    public int FileTokens { get; init; } = 16_000_000;
+
+    /// <summary>
+    /// The bytes of requests and responses that a runner has not read, and likewise of its requests that have no response yet. A
+    /// further large one is refused. One is always allowed.
+    /// </summary>
+    public long BufferBytes { get; init; } = (long)ContainerMemory.Fit(2048) << 20;
+
+    /// <summary>The bytes of notifications and short messages that a runner may leave unread. Above this, it is disconnected.</summary>
     public long OutboxBytes { get; init; } = 64L * 1024 * 1024;
 
     /// <summary>Messages that may wait for a runner that does not read.</summary>
-    public int OutboxMessages { get; init; } = 4096;
+    public int OutboxMessages { get; init; } = 131_072;
 
-    /// <summary>The number of a runner's requests that may be in progress. Further ones fail with EAGAIN.</summary>
+    /// <summary>The number of a runner's requests for one method that are handled at a time. Further ones wait, in order.</summary>
     public int RequestsInFlight { get; init; } = 256;
+
+    /// <summary>The same for the methods that wait for another module, where each of a server's clients can have one request.</summary>
+    public int ForwardedRequestsInFlight { get; init; } = 2048;
+
+    /// <summary>The number of a runner's requests that may wait or be in progress. Further ones fail with EAGAIN.</summary>
+    public int Requests { get; init; } = 65_536;
 }

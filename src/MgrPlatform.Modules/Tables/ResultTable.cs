@@ -11,7 +11,7 @@ internal sealed record ResultTable(ImmutableArray<ResultColumn> Columns, Immutab
 {
     // Keys and padding are repeated in every row, so these bound the size of the output.
     private const int MaxColumns = 64;
-    private const int MaxCells = 500_000;
+    private const int MaxCells = 3_000_000;
     private const int MaxKeyLength = 64;
 
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>

@@ -155,11 +155,11 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(Languages))]
-    public Task A_reply_of_40_MB_fails_only_its_command(string language) => AttackAsync(language, "huge", async (test, evil) =>
+    public Task A_reply_of_40_MB_reaches_its_caller(string language) => AttackAsync(language, "huge", async (test, evil) =>
     {
         var result = await test.CallAsync($"evil {language} huge");
-        Assert.Equal(-Errno.Invalid, result.Code);
-        Assert.NotEmpty(result.Status);
+        Assert.Equal((0, ""), (result.Code, result.Status));
+        Assert.InRange(result.Output.Length, 40_000_000, 41 << 20);
         Assert.Equal(ModuleState.Running, test.Module(evil).State);
     });
 

@@ -126,7 +126,7 @@ public sealed class StateHandOverTests
     [Trait("matrix", "full")]
     [InlineData("def export_state(self): raise ValueError('export broke')", "export broke", 0)]
     [InlineData("def export_state(self): return {1, 2}", "not JSON serializable", 0)]
-    [InlineData("def export_state(self): return 'x' * (9 << 20)", "larger than 8 MiB", 0)]
+    [InlineData("def export_state(self): return 'x' * (129 << 20)", "larger than 128 MiB", 0)]
     [InlineData("def export_state(self): __import__('os')._exit(1)", "starts without state", 0)]
     [InlineData("def import_state(self, state): raise ValueError('import broke')", "importing the previous state failed", 1)]
     public async Task A_failed_hand_over_is_logged_and_the_module_continues_without_state(string code, string logged, int restarts)

@@ -47,18 +47,18 @@ public sealed class NotificationPumpTests : IAsyncDisposable
     [Fact]
     public void Log_events_are_sent_in_order_and_the_oldest_are_dropped_and_counted_on_overflow()
     {
-        for (var entry = 1; entry <= 260; entry++)
+        for (var entry = 1; entry <= NotificationPump.QueueLength + 4; entry++)
         {
             Offer("clog", entry);
         }
 
-        Assert.Equal(3, _pump.Dropped); // One is under way, 256 wait.
-        for (var call = 0; call < 257; call++)
+        Assert.Equal(3, _pump.Dropped); // One is under way, and the queue is full.
+        for (var call = 0; call <= NotificationPump.QueueLength; call++)
         {
             Reply(call);
         }
 
-        Assert.Equal([1, .. Enumerable.Range(5, 256)], Versions("clog"));
+        Assert.Equal([1, .. Enumerable.Range(5, NotificationPump.QueueLength)], Versions("clog"));
     }
 
     [Fact]

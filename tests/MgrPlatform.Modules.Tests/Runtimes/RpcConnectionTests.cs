@@ -275,7 +275,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     [Fact]
     public async Task Requests_over_the_limit_get_EAGAIN()
     {
-        Start(new RpcLimits { RequestsInFlight = 2 });
+        Start(new RpcLimits { Requests = 2, RequestsInFlight = 1 });
 
         await SendAsync("""{"id":1,"method":"hold"}""", """{"id":2,"method":"hold"}""", """{"id":3,"method":"hold"}""");
         var refused = await ReadAsync();
@@ -286,6 +286,52 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         Assert.Equal((3, -11), ((int)refused["id"]!, (int)refused["error"]!["data"]!["errno"]!));
         Assert.Equal([1, 2], others.Order());
         Assert.Equal("again", (string?)(await ReadAsync())["result"]!["text"]);
+    }
+
+    [Fact]
+    public async Task Requests_beyond_those_in_progress_start_in_order_and_do_not_delay_another_method()
+    {
+        Start(new RpcLimits { RequestsInFlight = 3 });
+        var numbers = Enumerable.Range(1, 1000).ToList();
+
+        await SendAsync([.. numbers.Select(static id => $$$"""{"id":{{{id}}},"method":"hold","params":{"n":{{{id}}}}}""")]);
+        await SendAsync("""{"id":0,"method":"echo","params":{"text":"quick"}}""");
+        Assert.Equal("quick", (string?)(await ReadAsync())["result"]!["text"]);
+        Assert.Equal(3, _handler.Started.Count);
+        _handler.Release.SetResult();
+
+        foreach (var _ in numbers)
+        {
+            Assert.NotNull((await ReadAsync())["result"]);
+        }
+
+        Assert.Equal(numbers, _handler.Started.Select(static call => call.GetProperty("n").GetInt32()));
+    }
+
+    [Fact]
+    public async Task A_thousand_calls_into_other_modules_are_in_progress_at_a_time()
+    {
+        Start();
+
+        await SendAsync([.. Enumerable.Range(1, 1000).Select(static id => $$"""{"id":{{id}},"method":"remote"}""")]);
+        await SendAsync("""{"id":0,"method":"echo","params":{"text":"all were read"}}""");
+        await ReadAsync();
+
+        Assert.Equal(1000, _handler.Started.Count);
+    }
+
+    [Fact]
+    public async Task Requests_with_too_many_bytes_in_total_get_EAGAIN_and_short_ones_still_pass()
+    {
+        Start(new RpcLimits { BufferBytes = 15_000 });
+        var text = new string('x', 10_000);
+
+        await SendAsync([.. Enumerable.Range(1, 2).Select(id => $$$"""{"id":{{{id}}},"method":"hold","params":{"text":"{{{text}}}"}}""")]);
+        var refused = await ReadAsync();
+        await SendAsync("""{"id":3,"method":"echo","params":{"text":"short"}}""");
+
+        Assert.Equal((2, -11), ((int)refused["id"]!, (int)refused["error"]!["data"]!["errno"]!));
+        Assert.Equal("short", (string?)(await ReadAsync())["result"]!["text"]);
     }
 
     [Fact]

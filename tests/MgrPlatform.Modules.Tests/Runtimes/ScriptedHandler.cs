@@ -7,12 +7,15 @@ using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Tests.Runtimes;
 
-/// <summary>Answers a few words: echo, bulk, refuse, shape (wants a number), break, and hold, which waits for the test.</summary>
+/// <summary>Answers a few words: echo, bulk, value, refuse, shape (wants a number), break, and hold, which waits for the test.</summary>
 internal sealed class ScriptedHandler : IRpcHandler
 {
     public TaskCompletionSource Release { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public ConcurrentQueue<(string Method, JsonElement Parameters)> Notified { get; } = new();
+
+    /// <summary>The parameters of the calls that wait for <see cref="Release"/>.</summary>
+    public ConcurrentQueue<JsonElement> Started { get; } = new();
 
     public ConcurrentQueue<string> Discarded { get; } = new();
 
@@ -26,7 +29,9 @@ internal sealed class ScriptedHandler : IRpcHandler
                 var text = parameters.GetProperty("text").GetString();
                 return new RpcReply(writer => writer.WriteString("text", text));
             case "bulk":
-                return new RpcReply(static writer => writer.WriteString("text", new string('x', 100_000))) { WaitsForRoom = true };
+                return new RpcReply(static writer => writer.WriteString("text", new string('x', 100_000)));
+            case "value":
+                return RpcReply.OfLargeValue("value", System.Text.Encoding.UTF8.GetBytes($"\"{new string('x', 5000)}\""));
             case "shape":
                 var number = CallParameters.Required(parameters, "number").GetInt32();
                 return new RpcReply(writer => writer.WriteNumber("number", number));
@@ -36,7 +41,8 @@ internal sealed class ScriptedHandler : IRpcHandler
                 throw new IOException("no space left");
             case "bug":
                 throw new InvalidOperationException("no map");
-            case "hold":
+            case "hold" or "remote":
+                Started.Enqueue(parameters);
                 await Release.Task.WaitAsync(cancellationToken);
                 return default;
             default:

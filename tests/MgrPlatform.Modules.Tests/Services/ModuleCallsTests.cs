@@ -165,7 +165,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_file_of_a_large_batch_is_deleted_without_a_further_call()
+    public async Task A_large_batch_is_part_of_its_result()
     {
         var agent = Unrestricted();
         for (var osd = 0; osd < 50; osd++)
@@ -173,14 +173,9 @@ public sealed class ModuleCallsTests : IAsyncDisposable
             AddDaemon("osd", $"{osd}");
         }
 
-        var path = (string)(await _host.CallAsync(agent, "get_metadata", """{"type":"osd","id":"0","all":true}"""))["path"]!;
-        _host.Get<DocumentFiles>().RemoveOld();
-        Assert.Equal(50, JsonNode.Parse(await File.ReadAllTextAsync(path, CancellationToken.None))!.AsObject().Count);
+        var result = await _host.CallAsync(agent, "get_metadata", """{"type":"osd","id":"0","all":true}""");
 
-        _host.Time.Advance(TimeSpan.FromSeconds(11));
-        _host.Get<DocumentFiles>().RemoveOld();
-
-        Assert.False(File.Exists(path));
+        Assert.Equal(50, result["daemons"]!.AsObject().Count);
     }
 
     [Fact]
@@ -270,7 +265,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
         await _host.CallAsync(other, "progress_complete", """{"id":"e0"}""");
         Assert.Single(_host.Backend.Progress);
 
-        for (var number = 1; number < 1000; number++)
+        for (var number = 1; number < 16_384; number++)
         {
             await _host.CallAsync(agent, "progress_update", $$"""{"id":"e{{number}}"}""");
         }

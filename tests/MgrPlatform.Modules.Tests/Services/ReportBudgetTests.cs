@@ -39,9 +39,9 @@ public sealed class ReportBudgetTests
         var agent = host.Add("noisy", Reporting);
         var text = new string('x', 4000);
         Task UpdateAsync(int id) => host.CallAsync(agent, "progress_update", $$"""{"id": "{{id}}", "message": "{{text}}"}""");
-        await Task.WhenAll(Enumerable.Range(0, 65).Select(UpdateAsync));
+        await Task.WhenAll(Enumerable.Range(0, 1047).Select(UpdateAsync));
 
-        await Assert.ThrowsAsync<ModuleCallException>(() => UpdateAsync(65));
+        await Assert.ThrowsAsync<ModuleCallException>(() => UpdateAsync(1047));
 
         await UpdateAsync(0);
         Assert.Single(host.Get<RunReports>().ExceededLimitsOf("noisy"));

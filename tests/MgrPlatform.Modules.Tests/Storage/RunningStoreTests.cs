@@ -46,7 +46,7 @@ public sealed class RunningStoreTests
         }
         """;
 
-    // It does not know 'store_path', and reports what it had at 'start'.
+    // It takes no large messages, and reports what it had at 'start'.
     private const string WithoutSdk = """
         import json, os, socket
         host = socket.socket(socket.AF_UNIX)

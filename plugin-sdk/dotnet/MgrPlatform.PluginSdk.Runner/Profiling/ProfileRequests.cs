@@ -38,7 +38,7 @@ internal sealed class ProfileRequests(Connection connection)
         catch (Exception error)
         {
             // An unhandled exception on this thread would terminate the module.
-            connection.Reply(Message.Error(id, -32000, error.GetBaseException().Message, new JsonObject { ["errno"] = NotSupported }));
+            connection.Fail(id, -32000, error.GetBaseException().Message, new JsonObject { ["errno"] = NotSupported });
         }
         finally
         {

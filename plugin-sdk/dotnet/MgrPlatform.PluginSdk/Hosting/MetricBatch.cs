@@ -8,7 +8,7 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>A module's metrics: enforces its limit on series, and sends changed series together, shortly after the first change.</summary>
 internal sealed class MetricBatch : IAsyncDisposable
 {
-    private const int DefaultLimit = 1000;
+    private const int DefaultLimit = 50_000;
     private const int SeriesPerMessage = 200;
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(250);
 

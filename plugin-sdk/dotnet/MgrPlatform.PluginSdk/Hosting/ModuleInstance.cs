@@ -219,8 +219,8 @@ public sealed class ModuleInstance : IAsyncDisposable
             Replies.Text(parameters, "release") ?? "");
         var options = new ModuleOptions(_channel, identity.Module, identity.MgrId, StoredOption.Read(parameters, "options"));
         var rules = new ModuleRules(parameters);
-        var store = new ModuleStore(_channel, Replies.Store(parameters), rules.Stored);
-        var host = new ModuleHost(_channel, identity, options, store, rules, _time) { ReplyLimit = _replyLimit };
+        var store = new ModuleStore(_channel, Replies.Pairs(parameters, "store"), rules.Stored);
+        var host = new ModuleHost(_channel, identity, options, store, rules, _time) { ReplyLimit = _replyLimit.ForBody };
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
         var module = Construct(host);
         var loaded = new LoadedModule(module, host, _services, _log.Logger(identity.Module));

@@ -37,18 +37,6 @@ internal static class Replies
         }
     }
 
-    /// <summary>The module's store from the parameters of <c>initialize</c>. A large one is in a file.</summary>
-    public static IEnumerable<KeyValuePair<string, string>> Store(JsonElement parameters)
-    {
-        if (Text(parameters, "store_path") is not { } path)
-        {
-            return Pairs(parameters, "store");
-        }
-
-        using var file = JsonDocument.Parse(File.ReadAllBytes(path));
-        return [.. file.RootElement.EnumerateObject().Select(static pair => KeyValuePair.Create(pair.Name, pair.Value.GetString()!))];
-    }
-
     public static IEnumerable<string> Texts(JsonElement reply, string name)
     {
         // A loop, because LINQ has no precompiled code for JsonElement, and every module calls this while it starts.

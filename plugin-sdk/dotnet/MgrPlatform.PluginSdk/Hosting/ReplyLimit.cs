@@ -11,6 +11,12 @@ internal sealed record ReplyLimit(long Bytes = 16 * 1024 * 1024)
     // By default the limit equals that of a message, which also has to hold the JSON-RPC members.
     private const int EnvelopeBytes = 64;
 
+    // The host's limit for the body of a route's response.
+    private const int MaxBodyBytes = 64 << 20;
+
+    /// <summary>For a body that is collected from a stream, which may be endless.</summary>
+    public ReplyLimit ForBody => new(Math.Min(Bytes, MaxBodyBytes));
+
     private string TooLarge => $"the module's reply is larger than {Bytes} bytes, which is the limit; this is a bug in the module";
 
     public static ReplyLimit Of(JsonElement initialize) =>

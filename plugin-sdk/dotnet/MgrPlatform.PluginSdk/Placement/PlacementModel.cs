@@ -118,6 +118,6 @@ public sealed class PlacementModel
         IHostChannel channel, string method, JsonObject parameters, CancellationToken cancellationToken)
     {
         var reply = await channel.CallAsync(method, parameters, cancellationToken).ConfigureAwait(false);
-        return (await DocumentCache.ReadAsync(reply, cancellationToken).ConfigureAwait(false)).GetValueOrDefault();
+        return Replies.Member(reply, "value").GetValueOrDefault();
     }
 }

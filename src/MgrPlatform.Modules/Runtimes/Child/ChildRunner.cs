@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Confined;
@@ -17,7 +18,7 @@ namespace MgrPlatform.Modules.Runtimes.Child;
 /// <summary>
 /// A runner that is reached over a socket. The run ends when its process exits or its connection closes, and is then cleaned up.
 /// </summary>
-internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IRpcHandler
+internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles files) : IRunner, IRpcHandler
 {
     private const int Protocol = 1;
     private static readonly TimeSpan LeaveTime =
@@ -47,6 +48,13 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
     public bool IsShared => _process is SharedTenant;
 
     public bool HasOwnLimits => !IsShared && !launch.Start.HasHostIsolation && !launch.Start.UsesDebugger;
+
+    public bool TakesLargeMessages => files.IsAccepted;
+
+    public bool SendsLargeMessages => MessageFolder is not null;
+
+    /// <summary>What <c>initialize</c> names as the directory for the files of the runner's messages.</summary>
+    public string? MessageFolder => files.IsAccepted ? files.RunnerFolder : null;
 
     public bool IsBlameless => _process is SharedTenant { IsBlameless: true };
 
@@ -79,7 +87,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
 
         var socket = await accept;
         await waiting.CancelAsync();
-        _connection = new RpcConnection(new NetworkStream(socket, ownsSocket: true), this, limits);
+        _connection = new RpcConnection(new NetworkStream(socket, ownsSocket: true), this, limits, files);
         _connection.Start();
         var hello = await Task.WhenAny(_hello.Task, _connection.Ended).WaitAsync(cancellationToken);
         if (hello != _hello.Task)
@@ -143,6 +151,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         _attached?.Dispose();
         await (_process?.DisposeAsync() ?? ValueTask.CompletedTask);
         _ended.TrySetResult(_killReason ?? "");
+        files.Dispose();
         try
         {
             Directory.Delete(folder, recursive: true);
@@ -226,11 +235,13 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
             throw new ModuleCallException(-95, $"this manager uses runner protocol {Protocol}; use an SDK that supports it");
         }
 
-        if (!_hello.TrySetResult(parameters))
+        if (_hello.Task.IsCompleted)
         {
             throw new ModuleCallException(-22, "'hello' was already sent");
         }
 
+        files.IsAccepted = CallParameters.Flag(parameters, "message_files");
+        _hello.TrySetResult(parameters);
         return static writer => writer.WriteNumber("protocol", Protocol);
     }
 

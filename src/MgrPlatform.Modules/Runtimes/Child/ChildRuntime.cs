@@ -18,7 +18,7 @@ namespace MgrPlatform.Modules.Runtimes.Child;
 /// timeout.
 /// </summary>
 internal sealed class ChildRuntime(
-    ILaunchPlanner planner, ModuleHostOptions options, string runDirectory, Func<RunLaunch, CancellationToken, Task<IRunProcess>> place)
+    ILaunchPlanner planner, ModuleHostOptions options, RunFolder folders, Func<RunLaunch, CancellationToken, Task<IRunProcess>> place)
     : IRuntime
 {
     private static readonly TimeSpan AttachTimeout = TimeSpan.FromMinutes(15);
@@ -48,7 +48,7 @@ internal sealed class ChildRuntime(
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(start.UsesDebugger ? Timeout.InfiniteTimeSpan : timeout);
 
-        var folder = Path.Combine(runDirectory, $"{start.Plugin.Name}.{start.Run}");
+        var folder = Path.Combine(folders.FullName, $"{start.Plugin.Name}.{start.Run}");
         CreatePrivate(folder);
         var (path, token) = (Path.Combine(folder, "s"), Convert.ToHexString(RandomNumberGenerator.GetBytes(16)));
         plan = plan.WriteFiles(folder);
@@ -71,11 +71,17 @@ internal sealed class ChildRuntime(
             start.Confinement?.Rules.AllowWriting([pipes.Requests, pipes.Responses], mayExecute: false);
         }
 
+        var files = new MessageFiles(folder, Path.Combine(folders.OnDisk, $"{Path.GetFileName(folder)}.messages"), options.Connection);
+        if (files.RunnerFolder is { } messages)
+        {
+            start.Confinement?.Rules.AllowWriting([messages], mayExecute: false);
+        }
+
         var launch = new RunLaunch(start, plan, environment
             .SetItem("MGRP_SOCKET", path).SetItem("MGRP_TOKEN", token)
             .SetItem("MGRP_MODULE", start.Plugin.Name).SetItem("MGRP_PATH", start.Folder)
-            .SetItem(ChildFamily.Mark, ChildFamily.MarkOf(runDirectory, Path.GetFileName(folder))));
-        var runner = new ChildRunner(launch, folder) { ProfilePipes = pipes };
+            .SetItem(ChildFamily.Mark, ChildFamily.MarkOf(folders.FullName, Path.GetFileName(folder))));
+        var runner = new ChildRunner(launch, folder, files) { ProfilePipes = pipes };
         try
         {
             using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -96,7 +102,7 @@ internal sealed class ChildRuntime(
                 runner.Own(await place(launch, deadline.Token));
             }
 
-            await runner.ConnectAsync(listener, token, start.ConnectionLimits(options), deadline.Token);
+            await runner.ConnectAsync(listener, token, options.Connection, deadline.Token);
             return runner;
         }
         catch (OperationCanceledException) when (start.Attach && !cancellationToken.IsCancellationRequested)

@@ -77,7 +77,13 @@ internal sealed class ConfinedCalls(IRpcHandler calls, Confinement confinement) 
 
     private async ValueTask<RpcReply> GetAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var json = JsonBytes.Write((await calls.CallAsync(method, parameters, cancellationToken)).WriteTo);
+        var reply = await calls.CallAsync(method, parameters, cancellationToken);
+        if (reply.LargeValue is not null)
+        {
+            return reply; // It names no shared file.
+        }
+
+        var json = JsonBytes.Write(reply.WriteTo);
         if (json.Length <= MaxFileResultLength && json.Span is [(byte)'{', ..] && json.Span.IndexOf("\"path\""u8) >= 0)
         {
             var named = JsonElement.Parse(json.Span);

@@ -15,13 +15,6 @@ internal static class ConfinedReplies
     /// <summary>Sends a request to a confined runner.</summary>
     public static RunnerCall Begin(RpcConnection connection, string method, Action<Utf8JsonWriter> writeParameters, Confinement confinement)
     {
-        if (method == "initialize")
-        {
-            // A large store is passed as a file.
-            var parameters = JsonElement.Parse(JsonBytes.Write(new RpcReply(writeParameters).WriteTo).Span);
-            writeParameters = writer => confinement.WriteWithLinks(writer, parameters);
-        }
-
         var call = connection.Begin(method, writeParameters);
         return call with { Reply = CheckAsync(call.Reply, method, confinement) };
     }
@@ -49,7 +42,7 @@ internal static class ConfinedReplies
             writer.WriteStartObject();
             foreach (var member in message.EnumerateObject().Where(member => !member.NameEquals(name)))
             {
-                member.WriteTo(writer);
+                LongText.Copy(writer, member.Name, member.Value);
             }
 
             if (writeValue is not null)

@@ -5,7 +5,8 @@ using MgrPlatform.Linux;
 namespace MgrPlatform.Modules.Runtimes.Rpc;
 
 /// <summary>A message for a runner. A descriptor travels with its first byte, so the runner has it before it parses the line.</summary>
-internal readonly record struct OutgoingLine(ReadOnlyMemory<byte> Bytes, SafeHandle? Descriptor)
+/// <param name="Budget">What its bytes count against while it is queued.</param>
+internal readonly record struct OutgoingLine(ReadOnlyMemory<byte> Bytes, SafeHandle? Descriptor, ByteBudget Budget, Action? OnWritten)
 {
     // .NET cannot wait asynchronously for room in a socket without sending. A runner that never reads fails its ping.
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(10);

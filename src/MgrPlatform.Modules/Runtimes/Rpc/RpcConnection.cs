@@ -1,11 +1,10 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Unicode;
-using System.Threading.Channels;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Runner;
@@ -24,36 +23,38 @@ public sealed class RpcConnection : IAsyncDisposable
     private const string JsonTypeError = "System.Text.Json.Rethrowable"; // JsonElement's Source for a value of another type.
     internal const int CallFailed = -32000;
 
+    private const string ParametersFile = "params" + MessageHead.FileSuffix;
+    private const string ResultFile = "result" + MessageHead.FileSuffix;
+
     private static readonly TimeSpan FinalWriteTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Stream _stream;
     private readonly IRpcHandler _handler;
     private readonly RpcLimits _limits;
-    private readonly OutboxRoom _room;
-    private readonly Channel<OutgoingLine> _outbox;
+    private readonly MessageFiles? _files;
+    private readonly Outbox _outbox;
+    private readonly RequestQueue _requests;
     private readonly ConcurrentDictionary<long, TaskCompletionSource<JsonElement>> _calls = new();
     private readonly CancellationTokenSource _ended = new();
     private readonly TaskCompletionSource<string> _reason = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _nextId;
-    private int _requestsInFlight;
     private Task _loops = Task.CompletedTask;
     private Task _writing = Task.CompletedTask;
     private volatile string? _lastWord;
 
     public RpcConnection(Stream stream, IRpcHandler handler, RpcLimits limits)
+        : this(stream, handler, limits, files: null)
+    {
+    }
+
+    internal RpcConnection(Stream stream, IRpcHandler handler, RpcLimits limits, MessageFiles? files)
     {
         _stream = stream;
         _handler = handler;
         _limits = limits;
-        _room = new OutboxRoom(limits.OutboxBytes);
-        _outbox = Channel.CreateBounded<OutgoingLine>(new BoundedChannelOptions(limits.OutboxMessages)
-        {
-            SingleReader = true,
-            FullMode = BoundedChannelFullMode.Wait,
-
-            // The sender's thread writes the message if the socket has room, because waking another thread costs more than the write.
-            AllowSynchronousContinuations = true,
-        });
+        _files = files;
+        _outbox = new Outbox(limits, files, () => End(_lastWord ?? "it stopped reading the manager's messages"));
+        _requests = new RequestQueue(limits);
     }
 
     /// <summary>Completes with the reason when the connection has ended; empty when the other side simply closed it.</summary>
@@ -80,12 +81,12 @@ public sealed class RpcConnection : IAsyncDisposable
         _calls[id] = reply;
         try
         {
-            Enqueue(RpcLines.Message(method, id, writeParameters));
+            _outbox.Send(MessageHead.Call(method, id), new RpcReply(writeParameters).WriteTo);
         }
-        catch (ModuleCallException tooLong)
+        catch (ModuleCallException refused)
         {
             _calls.TryRemove(id, out _);
-            reply.TrySetException(tooLong);
+            reply.TrySetException(refused);
         }
 
         if (_reason.Task.IsCompletedSuccessfully && _calls.TryRemove(id, out _))
@@ -107,7 +108,8 @@ public sealed class RpcConnection : IAsyncDisposable
     }
 
     /// <summary>Sends a notification; never waits. A connection whose outbox is full ends.</summary>
-    public void Notify(string method, Action<Utf8JsonWriter> writeParameters) => Enqueue(RpcLines.Message(method, null, writeParameters));
+    public void Notify(string method, Action<Utf8JsonWriter> writeParameters) =>
+        _outbox.Send(MessageHead.Call(method, null), new RpcReply(writeParameters).WriteTo);
 
     /// <summary>Ends the connection for <paramref name="reason"/>; the first reason stays.</summary>
     public void End(string reason)
@@ -117,8 +119,9 @@ public sealed class RpcConnection : IAsyncDisposable
             return;
         }
 
+        _requests.Close();
         _ended.Cancel();
-        _outbox.Writer.TryComplete();
+        _outbox.Complete();
         foreach (var id in _calls.Keys)
         {
             if (_calls.TryRemove(id, out var call))
@@ -135,29 +138,11 @@ public sealed class RpcConnection : IAsyncDisposable
         await _loops; // The token source has no timer and is not disposed, because End may still use it on another thread.
     }
 
-    private void Enqueue(ReadOnlyMemory<byte> line, SafeHandle? descriptor = null)
-    {
-        if (line.Length > _limits.MessageBytes)
-        {
-            throw new ModuleCallException(-7, $"a message of {line.Length} bytes is above the limit of {_limits.MessageBytes}");
-        }
-
-        if (!_room.Take(line.Length) || !_outbox.Writer.TryWrite(new OutgoingLine(line, descriptor)))
-        {
-            End(_lastWord ?? "it stopped reading the manager's messages");
-        }
-    }
-
     private async Task WriteAllAsync()
     {
         try
         {
-            // A wait that can be cancelled always continues on another thread. End completes the channel instead.
-            await foreach (var line in _outbox.Reader.ReadAllAsync(CancellationToken.None))
-            {
-                await line.WriteAsync(_stream, _ended.Token);
-                _room.Release(line.Bytes.Length);
-            }
+            await _outbox.WriteAllAsync(_stream, _ended.Token);
         }
         catch (Exception error) when (error is IOException or OperationCanceledException or ObjectDisposedException)
         {
@@ -231,8 +216,8 @@ public sealed class RpcConnection : IAsyncDisposable
     private async Task EndWithReplyAsync(string reason)
     {
         _lastWord = reason;
-        TryEnqueueError(null, ParseError, "this is not JSON", -22, null);
-        _outbox.Writer.TryComplete();
+        SendError(null, ParseError, "this is not JSON", -22, null);
+        _outbox.Complete();
         await Task.WhenAny(_writing, Task.Delay(FinalWriteTimeout, _ended.Token));
         End(reason);
     }
@@ -264,7 +249,7 @@ public sealed class RpcConnection : IAsyncDisposable
 
         using (document)
         {
-            OnMessage(document.RootElement);
+            OnMessage(document.RootElement, json.Length);
         }
     }
 
@@ -272,7 +257,7 @@ public sealed class RpcConnection : IAsyncDisposable
     {
         if (message is { Id: { } request, IsResponse: false })
         {
-            TryEnqueueError(request, InvalidParams, DeepMessage.Problem, -Errno.Invalid, null);
+            SendError(request, InvalidParams, DeepMessage.Problem, -Errno.Invalid, null);
         }
         else if (message.Id is { } replied && _calls.TryRemove(replied, out var call))
         {
@@ -284,7 +269,7 @@ public sealed class RpcConnection : IAsyncDisposable
         }
     }
 
-    private void OnMessage(JsonElement message)
+    private void OnMessage(JsonElement message, int length)
     {
         if (message.ValueKind != JsonValueKind.Object)
         {
@@ -297,12 +282,15 @@ public sealed class RpcConnection : IAsyncDisposable
             : null;
         if (message.TryGetProperty("method", out var methodValue) && methodValue.ValueKind == JsonValueKind.String)
         {
-            var parameters = message.TryGetProperty("params", out var given) ? given.Clone() : default;
-            OnRequest(id, methodValue.GetString()!, parameters);
+            OnCall(id, methodValue.GetString()!, message, length);
         }
         else if (id is { } replied && _calls.TryRemove(replied, out var call))
         {
             OnReply(call, message);
+        }
+        else if (CallParameters.TextOrNull(message, ResultFile) is { } unwanted)
+        {
+            _files?.Discard(unwanted); // The call was cancelled.
         }
         else if (id is null && message.TryGetProperty("error", out var error))
         {
@@ -314,82 +302,83 @@ public sealed class RpcConnection : IAsyncDisposable
         }
     }
 
-    private static void OnReply(TaskCompletionSource<JsonElement> call, JsonElement message)
+    private void OnReply(TaskCompletionSource<JsonElement> call, JsonElement message)
     {
-        if (message.TryGetProperty("result", out var result))
+        try
         {
-            call.TrySetResult(result.Clone());
-            return;
-        }
-
-        if (!message.TryGetProperty("error", out var error) || error.ValueKind != JsonValueKind.Object)
-        {
-            call.TrySetException(new ModuleCallException(-22, "the response has neither result nor error"));
-            return;
-        }
-
-        var code = error.TryGetProperty("code", out var codeValue) && codeValue.ValueKind == JsonValueKind.Number
-            && codeValue.TryGetInt32(out var value)
-            ? value
-            : CallFailed;
-        var text = error.TryGetProperty("message", out var messageValue) && messageValue.ValueKind == JsonValueKind.String
-            ? messageValue.GetString()!
-            : "no reason given";
-        int? errno = null;
-        string? traceback = null;
-        if (error.TryGetProperty("data", out var data) && data.ValueKind == JsonValueKind.Object)
-        {
-            errno = data.TryGetProperty("errno", out var errnoValue) && errnoValue.ValueKind == JsonValueKind.Number
-                && errnoValue.TryGetInt32(out var errnoNumber) ? errnoNumber : null;
-            traceback = data.TryGetProperty("traceback", out var trace) && trace.ValueKind == JsonValueKind.String
-                ? trace.GetString()
-                : null;
-            if (data.TryGetProperty("file", out var file) && file.ValueKind == JsonValueKind.String)
+            if (CallParameters.TextOrNull(message, ResultFile) is { } path)
             {
-                var line = data.TryGetProperty("line", out var lineValue) && lineValue.ValueKind == JsonValueKind.Number
-                    ? $", line {lineValue}"
-                    : "";
-                text += $" ({file.GetString()}{line})";
+                call.TrySetResult(TakeFile(path).Value);
+            }
+            else if (message.TryGetProperty("result", out var result))
+            {
+                call.TrySetResult(result.Clone());
+            }
+            else
+            {
+                call.TrySetException(RpcErrors.Read(message));
             }
         }
-
-        call.TrySetException(RpcException.FromError(code, text, errno, traceback));
+        catch (ModuleCallException unreadable)
+        {
+            call.TrySetException(unreadable);
+        }
     }
 
-    private void OnRequest(long? id, string method, JsonElement parameters)
+    /// <summary>Takes a request or a notification.</summary>
+    private void OnCall(long? id, string method, JsonElement message, int length)
     {
-        if (id is not { } request)
+        JsonElement parameters;
+        try
+        {
+            (parameters, length) = CallParameters.TextOrNull(message, ParametersFile) is { } path
+                ? TakeFile(path)
+                : (message.TryGetProperty("params", out var given) ? given.Clone() : default, length);
+        }
+        catch (ModuleCallException unreadable) when (id is null)
+        {
+            _handler.OnDiscarded($"discarded a message from the module: {unreadable.Message}");
+            return;
+        }
+        catch (ModuleCallException unreadable)
+        {
+            SendError(id, CallFailed, unreadable.Message, unreadable.Errno, null);
+            return;
+        }
+
+        if (id is { } request)
+        {
+            OnRequest(request, method, parameters, length);
+        }
+        else if (method == "file_read")
+        {
+            _files?.Delete(CallParameters.TextOrNull(parameters, "path") ?? "");
+        }
+        else
         {
             _handler.Notify(method, parameters);
-            return;
         }
+    }
 
-        if (Interlocked.Increment(ref _requestsInFlight) > _limits.RequestsInFlight)
+    private (JsonElement Value, int Length) TakeFile(string path) => _files is { IsAccepted: true }
+        ? _files.Take(path)
+        : throw new ModuleCallException(-Errno.Invalid, "a message can be a file only after 'hello' has declared 'message_files'");
+
+    private void OnRequest(long id, string method, JsonElement parameters, int length)
+    {
+        if (_requests.Add(method, length, finish => _ = ReplyAsync(id, method, parameters, finish)) is { } refusal)
         {
-            Interlocked.Decrement(ref _requestsInFlight);
-            var refusal = $"more than {_limits.RequestsInFlight} calls are in progress; try again later";
-            Enqueue(RpcLines.Error(request, CallFailed, refusal, -11));
-            return;
+            SendError(id, CallFailed, refusal, -Errno.TryAgain, null);
         }
-
-        _ = ReplyAsync(request, method, parameters);
     }
 
     /// <summary>Handles one request. The task never fails, and is cancelled with the connection.</summary>
-    private async Task ReplyAsync(long id, string method, JsonElement parameters)
+    /// <param name="finish">Frees the request's slot. That waits until the response is written, so a slow reader slows its own calls.</param>
+    private async Task ReplyAsync(long id, string method, JsonElement parameters, Action finish)
     {
-        var holdsSlot = true;
         try
         {
-            var result = await _handler.CallAsync(method, parameters, _ended.Token);
-            var line = RpcLines.Result(id, result);
-            if (result.WaitsForRoom)
-            {
-                await _room.WhenFitsAsync(line.Length, () => Respond(line, result.Descriptor), _ended.Token);
-                return;
-            }
-
-            Respond(line, result.Descriptor);
+            _outbox.SendResult(id, await _handler.CallAsync(method, parameters, _ended.Token), finish);
         }
         catch (OperationCanceledException)
         {
@@ -418,37 +407,23 @@ public sealed class RpcConnection : IAsyncDisposable
             _handler.OnResponseSent(method, parameters);
         }
 
-        void Respond(byte[] line, SafeHandle? descriptor)
-        {
-            FreeSlot();
-            Enqueue(line, descriptor);
-        }
-
-        void Fail(int code, string message, int errno, string? traceback)
-        {
-            FreeSlot();
-            TryEnqueueError(id, code, message, errno, traceback);
-        }
-
-        // Before the response is queued: a runner that has read it may send its next request at once.
-        void FreeSlot()
-        {
-            if (holdsSlot)
-            {
-                holdsSlot = false;
-                Interlocked.Decrement(ref _requestsInFlight);
-            }
-        }
+        void Fail(int code, string message, int errno, string? traceback) => SendError(id, code, message, errno, traceback, finish);
     }
 
-    private void TryEnqueueError(long? id, int code, string message, int errno, string? traceback)
+    private void SendError(long? id, int code, string message, int errno, string? traceback, Action? onWritten = null)
     {
         if (_reason.Task.IsCompleted)
         {
             return;
         }
 
-        var line = RpcLines.Error(id, code, message, errno, traceback);
-        Enqueue(line.Length <= _limits.MessageBytes ? line : RpcLines.Error(id, code, "the reason is too long to be sent", errno));
+        try
+        {
+            _outbox.Send(MessageHead.Error(id), writer => RpcErrors.Write(writer, code, message, errno, traceback), onWritten);
+        }
+        catch (Exception error) when (error is ModuleCallException or ArgumentException)
+        {
+            SendError(id, code, "the reason is too long to be sent", errno, null, onWritten);
+        }
     }
 }

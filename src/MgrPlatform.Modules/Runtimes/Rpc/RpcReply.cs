@@ -8,15 +8,26 @@ namespace MgrPlatform.Modules.Runtimes.Rpc;
 /// </summary>
 public readonly record struct RpcReply(Action<Utf8JsonWriter>? Write, bool IsWhole = false)
 {
-    /// <summary>
-    /// Set if another module controls the reply's size. The reply then waits for space in the outbox instead of overflowing it.
-    /// </summary>
-    public bool WaitsForRoom { get; init; }
+    /// <summary>Set by <see cref="OfLargeValue"/>.</summary>
+    public ReadOnlyMemory<byte>? LargeValue { get; private init; }
 
     /// <summary>The runner gets a copy of this descriptor with the reply. The handler still owns it.</summary>
     public SafeHandle? Descriptor { get; init; }
 
     public static implicit operator RpcReply(Action<Utf8JsonWriter>? write) => new(write);
+
+    /// <summary>
+    /// A result with one member. If that does not fit in a line, a runner that cannot read the files of messages gets the member
+    /// <c>path</c> instead, which the protocol defines for these calls.
+    /// </summary>
+    public static RpcReply OfLargeValue(string member, ReadOnlyMemory<byte> json) => new(writer =>
+    {
+        writer.WritePropertyName(member);
+        writer.WriteRawValue(json.Span, skipInputValidation: true);
+    })
+    {
+        LargeValue = json,
+    };
 
     /// <summary>Writes the result as the writer's next value.</summary>
     public void WriteTo(Utf8JsonWriter writer)

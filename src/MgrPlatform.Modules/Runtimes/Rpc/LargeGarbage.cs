@@ -1,0 +1,18 @@
+namespace MgrPlatform.Modules.Runtimes.Rpc;
+
+/// <summary>Frees the memory of large messages after a burst of them, because a quiet manager's next full collection may be hours away.</summary>
+internal static class LargeGarbage
+{
+    private const int MinBytes = 32 << 20;
+
+    private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(10);
+    private static readonly Timer Collection = new(static _ => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false));
+
+    public static void Note(int length)
+    {
+        if (length >= MinBytes)
+        {
+            Collection.Change(QuietTime, Timeout.InfiniteTimeSpan);
+        }
+    }
+}
