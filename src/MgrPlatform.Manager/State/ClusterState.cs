@@ -7,6 +7,7 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Placement;
+using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Mgr;
@@ -223,6 +224,9 @@ public sealed class ClusterState
         json.WriteEndObject();
     }));
 
+    private static ReadOnlyMemory<byte> WriteDocument(Action<System.Text.Json.Utf8JsonWriter> write) =>
+        OutputBuffer.Collect(output => DocumentJson.Write(output, write));
+
     private static ReadOnlyMemory<byte> Metadata(IReadOnlyCollection<DaemonState> daemons, string type) => JsonBytes.Write(json =>
     {
         json.WriteStartObject();
@@ -271,8 +275,8 @@ public sealed class ClusterState
         OsdMap = map;
         OsdMaps.Add(map);
         var release = Release;
-        var document = Documents.Replace("osd_map", () => RealNumbers.Write(json => map.Dump(json, release)));
-        Documents.Replace("osd_map_tree", () => RealNumbers.Write(json => new OsdTree(map, []).Write(json)));
+        var document = Documents.Replace("osd_map", () => WriteDocument(json => map.Dump(json, release)));
+        Documents.Replace("osd_map_tree", () => WriteDocument(json => new OsdTree(map, []).Write(json)));
         if (before is null || !ReferenceEquals(before.Client.Crush, map.Client.Crush))
         {
             Documents.Replace("osd_map_crush", () => JsonBytes.Write(json => (map.Client.Crush ?? new CrushMap()).Dump(json, release)));

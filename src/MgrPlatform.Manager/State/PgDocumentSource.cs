@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Collections.Frozen;
-using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Documents;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.State;
@@ -156,22 +156,8 @@ internal sealed class PgDocumentSource(Func<PointRelease> release, TimeProvider 
         Write(output, name, lease.Map);
     }
 
-    private void Write(IBufferWriter<byte> output, string name, PgMapSnapshot map)
-    {
-        var shapes = release();
-        var hasNoReals = name is "pg_progress" or "active_clean_pgs"
-            || (name == "pg_stats" && shapes.Release < ReleaseTraits.ScrubSchedule);
-        if (hasNoReals)
-        {
-            JsonBytes.WriteTo(output, WriteJson);
-        }
-        else
-        {
-            RealNumbers.WriteTo(output, WriteJson);
-        }
-
-        void WriteJson(Utf8JsonWriter json) => PgDocuments.TryWrite(name, json, map, shapes);
-    }
+    private void Write(IBufferWriter<byte> output, string name, PgMapSnapshot map) =>
+        DocumentJson.Write(output, json => PgDocuments.TryWrite(name, json, map, release()));
 
     public readonly struct Lease(PgDocumentSource source, PgMapSnapshot map) : IDisposable
     {

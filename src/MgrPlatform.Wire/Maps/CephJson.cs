@@ -82,10 +82,6 @@ public static class CephJson
         json.WriteString(name, text.Contains('T', StringComparison.Ordinal) ? text.Replace('.', ':') : text);
     }
 
-    /// <summary>Writes a number received from a peer. NaN and infinity, which JSON cannot represent, are written as zero.</summary>
-    public static void WriteReal(this Utf8JsonWriter json, string name, double value) =>
-        json.WriteNumber(name, double.IsFinite(value) ? value : 0);
-
     public static void WriteStrings(this Utf8JsonWriter json, string name, IReadOnlyCollection<string> values)
     {
         json.WriteStartArray(name);

@@ -102,28 +102,6 @@ public sealed class ReplyCostTests
         Assert.Empty(Directory.GetFiles(files.Folder));
     }
 
-    [Fact]
-    public void Real_numbers_are_marked_wherever_a_chunk_ends()
-    {
-        var expected = JsonBytes.Text(Write).Replace("777", "777.0", StringComparison.Ordinal);
-
-        Assert.Equal(expected, Encoding.UTF8.GetString(RealNumbers.Write(Write).Span));
-
-        static void Write(Utf8JsonWriter json)
-        {
-            json.WriteStartObject();
-            json.WritePropertyName("weight");
-            json.Flush();
-            json.WriteNumberValue(777);
-            json.WriteString("longer than a chunk", new string('x', 100_000));
-            json.WriteNumber("id", 1);
-            json.Flush();
-            json.WriteNumber("reweight", 777);
-            json.Flush();
-            json.WriteEndObject();
-        }
-    }
-
     private static long UnpackingCost()
     {
         var pgs = Map.Pgs;

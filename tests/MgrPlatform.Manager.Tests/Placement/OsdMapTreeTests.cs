@@ -1,7 +1,8 @@
 using System.Text;
+using MgrPlatform.Commands;
 using MgrPlatform.Contract;
-using MgrPlatform.Manager.State;
 using MgrPlatform.Placement;
+using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 
@@ -14,7 +15,7 @@ public sealed class OsdMapTreeTests
     {
         var map = DraftedMap.Of(RackMap.Load(), new OsdMapDraft { CompatWeights = new Dictionary<int, double> { [0] = 77 } });
 
-        var tree = Encoding.UTF8.GetString(RealNumbers.Write(new OsdTree(map, []).Write).Span);
+        var tree = Encoding.UTF8.GetString(OutputBuffer.Collect(output => DocumentJson.Write(output, new OsdTree(map, []).Write)).Span);
 
         Assert.Contains("\"pool_weights\":{\"(compat)\":[77.0]},\"exists\":1,", tree, StringComparison.Ordinal);
     }

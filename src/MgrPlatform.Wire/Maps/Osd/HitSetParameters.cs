@@ -50,7 +50,7 @@ public readonly record struct HitSetParameters(HitSetKind Kind, uint FalsePositi
         json.WriteString("type", Kind.ToName());
         if (Kind == HitSetKind.Bloom)
         {
-            json.WriteNumber("false_positive_probability", FalsePositiveMicro / 1_000_000.0);
+            json.WriteReal("false_positive_probability", FalsePositiveMicro / 1_000_000.0);
             json.WriteNumber("target_size", TargetSize);
             json.WriteNumber("seed", Seed);
         }

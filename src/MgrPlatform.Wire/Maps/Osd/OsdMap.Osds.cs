@@ -56,8 +56,8 @@ public sealed partial record OsdMap
         json.WriteString(OsdNames.Uuid, At(Daemons.Uuids, osd, Guid.Empty));
         json.WriteNumber(OsdNames.Up, IsUp(osd) ? 1 : 0);
         json.WriteNumber(OsdNames.In, IsIn(osd) ? 1 : 0);
-        json.WriteNumber(OsdNames.Weight, WeightOf(osd) / UnitWeight);
-        json.WriteNumber(OsdNames.PrimaryAffinity, PrimaryAffinityOf(osd) / UnitWeight);
+        json.WriteReal(OsdNames.Weight, WeightOf(osd) / UnitWeight);
+        json.WriteReal(OsdNames.PrimaryAffinity, PrimaryAffinityOf(osd) / UnitWeight);
         json.WriteNumber(OsdNames.LastCleanBegin, info.LastCleanBegin);
         json.WriteNumber(OsdNames.LastCleanEnd, info.LastCleanEnd);
         json.WriteNumber(OsdNames.UpFrom, info.UpFrom);
@@ -90,7 +90,7 @@ public sealed partial record OsdMap
         json.WriteStartObject();
         json.WriteNumber(OsdNames.Osd, osd);
         json.WriteTime("down_stamp", info.DownStamp);
-        json.WriteNumber(OsdNames.LaggyProbability, (double)info.LaggyShare());
+        json.WriteReal(OsdNames.LaggyProbability, (double)info.LaggyShare());
         json.WriteNumber(OsdNames.LaggyInterval, info.LaggyInterval);
         json.WriteNumber(OsdNames.Features, (ulong)info.Features);
         json.WriteNumber(OsdNames.OldWeight, info.OldWeight);

@@ -49,7 +49,7 @@ public sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? fr
         json.WriteNumber("type_id", crush.BucketOf(node.Id)?.Type ?? 0);
         if (node.Id >= 0)
         {
-            json.WriteNumber("crush_weight", node.Weight / UnitWeight);
+            json.WriteReal("crush_weight", node.Weight / UnitWeight);
             json.WriteNumber("depth", node.Depth);
         }
 
@@ -104,7 +104,7 @@ public sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? fr
             if (crush.WeightsOf(node, set) is { Length: > 0 } weights)
             {
                 json.WriteStartArray(SetName(map, set));
-                Array.ForEach(weights, weight => json.WriteNumberValue(weight / UnitWeight));
+                Array.ForEach(weights, weight => json.WriteRealValue(weight / UnitWeight));
                 json.WriteEndArray();
             }
         }
@@ -171,8 +171,8 @@ public sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? fr
             {
                 json.WriteNumber("exists", map.Exists(node.Id) ? 1 : 0);
                 json.WriteString("status", StatusOf(map, node.Id));
-                json.WriteNumber("reweight", map.WeightOf(node.Id) / UnitWeight);
-                json.WriteNumber("primary_affinity", map.PrimaryAffinityOf(node.Id) / UnitWeight);
+                json.WriteReal("reweight", map.WeightOf(node.Id) / UnitWeight);
+                json.WriteReal("primary_affinity", map.PrimaryAffinityOf(node.Id) / UnitWeight);
             }
 
             json.WriteEndObject();

@@ -54,8 +54,8 @@ public readonly record struct ObjectStorePerformance(byte StructVersion, ulong C
     public void Dump(Utf8JsonWriter json, string name)
     {
         json.WriteStartObject(name);
-        json.WriteNumber(CommitMilliseconds, CommitNanoseconds / NanosecondsPerMillisecond);
-        json.WriteNumber(ApplyMilliseconds, ApplyNanoseconds / NanosecondsPerMillisecond);
+        json.WriteExactReal(CommitMilliseconds, CommitNanoseconds / NanosecondsPerMillisecond);
+        json.WriteExactReal(ApplyMilliseconds, ApplyNanoseconds / NanosecondsPerMillisecond);
         json.WriteNumber(Commit, CommitNanoseconds);
         json.WriteNumber(Apply, ApplyNanoseconds);
         json.WriteEndObject();

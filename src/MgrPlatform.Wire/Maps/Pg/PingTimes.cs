@@ -14,7 +14,10 @@ public readonly struct PingTimes : IWireType<PingTimes>, IEquatable<PingTimes>
     private const int Maximum = 2 * Periods;
     private const int Newest = 3 * Periods;
 
-    private static readonly string[] PeriodNames = ["1min", "5min", "15min"];
+    private static readonly JsonEncodedText LastName = JsonEncodedText.Encode("last");
+
+    private static readonly JsonEncodedText[] PeriodNames =
+        [JsonEncodedText.Encode("1min"), JsonEncodedText.Encode("5min"), JsonEncodedText.Encode("15min")];
 
     private readonly Numbers _numbers;
 
@@ -83,7 +86,7 @@ public readonly struct PingTimes : IWireType<PingTimes>, IEquatable<PingTimes>
         DumpPeriods(json, "average", 0);
         DumpPeriods(json, "min", Minimum);
         DumpPeriods(json, "max", Maximum);
-        json.WriteNumber("last", Last / 1000m);
+        json.WriteExactReal(LastName, Last / 1000m);
         json.WriteEndObject();
     }
 
@@ -92,7 +95,7 @@ public readonly struct PingTimes : IWireType<PingTimes>, IEquatable<PingTimes>
         json.WriteStartObject(name);
         for (var i = 0; i < Periods; i++)
         {
-            json.WriteNumber(PeriodNames[i], _numbers[at + i] / 1000m);
+            json.WriteExactReal(PeriodNames[i], _numbers[at + i] / 1000m);
         }
 
         json.WriteEndObject();
