@@ -1,7 +1,8 @@
-"""Replaces the methods of Ceph's own mgr_module that fail or are slow outside the ceph-mgr process."""
+"""Replaces the methods of Ceph's own mgr_module and modules that fail or are slow outside the ceph-mgr process."""
 
 from __future__ import annotations
 
+import functools
 import logging
 import os
 import sys
@@ -42,8 +43,52 @@ def _open_db(plain: Callable[[Any], Any]) -> Callable[[Any], Any]:
     return open_db
 
 
-def apply() -> None:
-    """Call this after the module is imported. It does nothing if the module uses the SDK's mgr_module."""
+class _PoolsOfDump(dict):  # type: ignore[type-arg]
+    """A `pg_dump` that has only its member `pool_stats` until another one is looked up."""
+
+    def __init__(self, module: Any) -> None:
+        super().__init__(module.get("pool_stats"))
+        self._module = module
+
+    def __missing__(self, key: str) -> Any:
+        self.update(self._module.get("pg_dump"))
+        if key not in self:
+            raise KeyError(key)
+        return self[key]
+
+
+class _WithoutPgs:
+    """Stands in for a module in one of its methods, which reads `pg_dump` only for the pools' rows."""
+
+    def __init__(self, module: Any) -> None:
+        vars(self)["_module"] = module
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._module, name)
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        setattr(self._module, name, value)
+
+    def get(self, data_name: str, *args: Any, **kwargs: Any) -> Any:
+        return _PoolsOfDump(self._module) if data_name == "pg_dump" else self._module.get(data_name, *args, **kwargs)
+
+
+def _skip_pgs_in_scrape(cls: Any) -> None:
+    """Ceph's prometheus copies every PG in each scrape. Its own method still runs, because its metric differs between releases."""
+    plain = vars(cls).get("get_pool_repaired_objects")
+    if plain is None or not host_module.current().is_ceph_module or host_module.current().module != "prometheus":
+        return
+
+    @functools.wraps(plain)
+    def get_pool_repaired_objects(self: Any) -> Any:
+        return plain(_WithoutPgs(self))
+
+    cls.get_pool_repaired_objects = get_pool_repaired_objects
+
+
+def apply(cls: Any) -> None:
+    """Call this with the module's class, after it is imported. It changes no `MgrModule` that is from the SDK's mgr_module."""
+    _skip_pgs_in_scrape(cls)
     base = getattr(sys.modules.get("mgr_module"), "MgrModule", None)
     sdk = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
     if base is None or base.__init__.__code__.co_filename.startswith(sdk):
