@@ -5,6 +5,7 @@
 import type { Server as NetServer } from 'node:net';
 import type { Documents } from './documents.js';
 import type { MetricTable, Metrics } from './types/metrics.js';
+import type { PgStats } from './types/pg-stats.js';
 import type { PlacementModel } from './types/placement.js';
 import type { Route, RouteCall, RouteCallResult } from './types/routes.js';
 import type { Schedule, ScheduleTiming } from './types/schedules.js';
@@ -14,6 +15,7 @@ import type { Table } from './types/tables.js';
 export * from './documents.js';
 export * from './types/findings.js';
 export * from './types/metrics.js';
+export * from './types/pg-stats.js';
 export * from './types/placement.js';
 export * from './types/records.js';
 export * from './types/routes.js';
@@ -317,6 +319,11 @@ export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   /** Like `get`, but also returns the document's version. */
   getVersioned<K extends keyof Documents>(name: K): Promise<{ version: number; value: DocumentOf<K> }>;
   getVersioned<T = any>(name: DocumentName | (string & {})): Promise<{ version: number; value: T }>;
+  /**
+   * Returns the named fields of every PG, such as `pgStats('pgid', 'state')`. It needs the document `pg_stats`, and costs a small part of
+   * it. All readers share the result, so do not change it.
+   */
+  pgStats<F extends keyof PgStats>(...fields: F[]): Promise<readonly Pick<PgStats, F>[]>;
   /** Returns the newest counters by daemon name, such as `osd.0`. All readers share the object, so do not change it. */
   counters(filter?: { services?: string[]; prioLimit?: number }): Promise<Record<string, DaemonCounters>>;
   /** Samples `[time, value]`, or `[time, sum, count]` of an average, oldest first. */

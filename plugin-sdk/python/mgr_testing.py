@@ -27,7 +27,7 @@ from mgrp_runtime.loader import Plugin
 from mgrp_runtime.replies import to_reply
 from mgrp_runtime.routes import Response
 from mgrp_runtime.runner import _construct
-from mgrp_runtime.testing import rules as _rules
+from mgrp_runtime.testing import pg_selection as _pg_selection, rules as _rules
 from mgrp_runtime.testing.loaded_module import LoadedModule as LoadedModule
 from mgrp_runtime.testing.manifest import Manifest, level_rules
 from mgrp_runtime.testing.scheduler import Scheduler
@@ -196,7 +196,10 @@ class FakeCluster:
         if name == "mon_connection":
             return {"version": 0, "value": True}
         self.documents_read.append(name)
-        version, value = (self._documents[name][0], self.document(name)) if name in self._documents else (0, None)
+        source = "pg_stats" if name.startswith(_pg_selection.PREFIX) else name
+        version, value = (self._documents[source][0], self.document(source)) if source in self._documents else (0, None)
+        if source != name:
+            value = _pg_selection.select(name, value)
         return {"version": version, "unchanged": True} if version and have == version else {"version": version, "value": value}
 
     def _do_get_counters(self, prio_limit: int = 0, services: Sequence[str] = (), have: int = 0) -> Any:

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Dict, List, Optional
 
 import levels
+import pg_fields
 import protocol_dotnet
 import protocol_host
 import protocol_javascript
@@ -176,6 +177,7 @@ def generate() -> Dict[Path, str]:
         SDK / "javascript/documents.d.ts": typescript_file(records),
         DOTNET / "Documents/Generated/PublicAPI.Unshipped.txt": unshipped([line for record in records for line in public_api(record)]),
         **levels.generate(),
+        **pg_fields.generate(),
         **protocol_dotnet.generate(),
         **protocol_host.generate(),
         **protocol_javascript.generate(),

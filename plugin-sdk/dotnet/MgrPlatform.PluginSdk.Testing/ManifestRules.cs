@@ -146,7 +146,7 @@ internal sealed class ManifestRules
 
     private void RequireDocument(string name) => RequireEntry(
         "documents", name, $"read '{name}'",
-        listed => listed is "device" or "daemon_options" && name.StartsWith($"{listed} ", StringComparison.Ordinal));
+        listed => listed is "device" or "daemon_options" or "pg_stats" && name.StartsWith($"{listed} ", StringComparison.Ordinal));
 
     private void RequireStoreKey(string key)
     {

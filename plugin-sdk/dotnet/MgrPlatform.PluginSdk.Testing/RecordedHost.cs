@@ -195,6 +195,8 @@ internal sealed class RecordedHost(TestHostSetup setup, ManifestRules? manifest,
 
     private JsonObject Document(string name, JsonObject parameters)
     {
+        var fields = PgSelection.FindFields(name);
+        name = fields is null ? name : PgSelection.Whole;
         if (!_documents.ContainsKey(name) && snapshot?.FindDocument(name) is { } recorded)
         {
             _documents[name] = (1, recorded);
@@ -205,9 +207,13 @@ internal sealed class RecordedHost(TestHostSetup setup, ManifestRules? manifest,
             return new JsonObject { ["version"] = 0, ["value"] = null };
         }
 
-        return (long?)parameters["have"] == document.Version
-            ? new JsonObject { ["version"] = document.Version, ["unchanged"] = true }
-            : new JsonObject { ["version"] = document.Version, ["value"] = JsonNode.Parse(document.Json) };
+        if ((long?)parameters["have"] == document.Version)
+        {
+            return new JsonObject { ["version"] = document.Version, ["unchanged"] = true };
+        }
+
+        var value = JsonNode.Parse(document.Json);
+        return new JsonObject { ["version"] = document.Version, ["value"] = fields is null ? value : PgSelection.Select(value, fields) };
     }
 
     private JsonObject EmptyCounterTable()

@@ -16,6 +16,7 @@ public sealed class ModuleHost
 {
     private readonly IHostChannel _channel;
     private readonly DocumentCache _documents;
+    private PgStatsReader? _pgStats;
 
     internal ModuleHost(
         IHostChannel channel, ModuleIdentity identity, ModuleOptions options, ModuleStore store, ModuleRules rules, TimeProvider time)
@@ -81,6 +82,18 @@ public sealed class ModuleHost
         where TDocument : class, IClusterDocument =>
         _documents.Convert<TDocument>(await GetAsync(TDocument.DocumentName, cancellationToken).ConfigureAwait(false)
             ?? throw new ModuleCallException(-ErrorCode.NotFound, $"the manager has no document '{TDocument.DocumentName}'"));
+
+    /// <summary>Reads some fields of every PG's statistics. It needs the document <c>pg_stats</c>, and costs a small part of it.</summary>
+    /// <typeparam name="TPg">
+    /// A type whose properties name the fields, such as <c>record Pg(string Pgid, string State, long? NumBytes)</c>. All except
+    /// <c>Pgid</c> and <c>State</c> must be nullable, because a value that no OSD has reported is null.
+    /// </typeparam>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The PGs, ordered by pool and number. Readers of one version may share the objects, so do not change them.</returns>
+    /// <exception cref="ModuleCallException">The manifest does not allow the document (-13), or a field is unknown (-22).</exception>
+    /// <exception cref="InvalidOperationException">A property is not nullable.</exception>
+    public ValueTask<IReadOnlyList<TPg>> GetPgStatsAsync<TPg>(CancellationToken cancellationToken) =>
+        LazyInitializer.EnsureInitialized(ref _pgStats, () => new PgStatsReader(_channel)).ReadAsync<TPg>(cancellationToken);
 
     /// <summary>Reads every daemon's latest counters and their meaning at once: <c>{"osd.0": {"service": …, "counters": …}}</c>.</summary>
     /// <param name="minPriority">Leaves out counters below this priority; 5 is what Ceph's own exporters use.</param>

@@ -109,6 +109,12 @@ public sealed class ConformanceModule : MgrModule
     [ModuleCommand("conformance call", Description = "Call the SDK")]
     public async Task<string> CallAsync(string python, string javascript, string dotnet, CancellationToken cancellationToken)
     {
+        if (dotnet == "PgStats") // Its argument is a type, which the text cannot express.
+        {
+            var pgs = await Host.GetPgStatsAsync<PgSize>(cancellationToken);
+            return JsonSerializer.Serialize(pgs.Select(static pg => new { state = pg.State, num_bytes = pg.NumBytes }));
+        }
+
         var open = dotnet.IndexOf('(', StringComparison.Ordinal);
         var path = dotnet[..open].Split('.');
         var target = path[1..^1].Aggregate((object)Host, static (owner, name) => owner.GetType().GetProperty(name)!.GetValue(owner)!);
@@ -347,4 +353,6 @@ public sealed class ConformanceModule : MgrModule
         _imported = state is JsonObject ? state : throw new InvalidOperationException("state broke");
         return Task.CompletedTask;
     }
+
+    private sealed record PgSize(string State, long? NumBytes);
 }

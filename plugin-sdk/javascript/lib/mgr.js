@@ -53,6 +53,17 @@ class Mgr {
     return this.#documents.read('get', name, { name });
   }
 
+  async pgStats(...fields) {
+    if (fields.some((field) => typeof field !== 'string')) {
+      throw new TypeError("pgStats takes each field as a separate string, as in pgStats('pgid', 'state')");
+    }
+    const document = await this.get(`pg_stats ${fields.join(' ')}`);
+    if (document === null) {
+      throw new HostError('ENOENT', 'the manager has no PG statistics');
+    }
+    return document.pg_stats;
+  }
+
   async counters({ services, prioLimit } = {}) {
     const params = { prio_limit: prioLimit, services };
     return (await this.#documents.read('get_counters', `counters ${JSON.stringify(params)}`, params)).value;

@@ -9,6 +9,7 @@ const { rowsAsObjects } = require('./table.js');
 const { ArgumentError, bindArguments } = require('./testing/arguments.js');
 const { serveRequest } = require('./testing/http.js');
 const { findDenial, readManifest } = require('./testing/manifest.js');
+const { isPgSelection, selectPgFields } = require('./testing/pg-selection.js');
 const { checkCall, checkedReply } = require('./testing/rules.js');
 const { readSnapshot } = require('./testing/snapshot.js');
 const { Timetable, parseDuration } = require('./testing/timetable.js');
@@ -232,7 +233,9 @@ class TestHost {
       throw new HostError(-27, `the value of '${params.key}' is larger than the monitors' limit of ${MAX_STORED_BYTES} bytes`);
     }
     switch (method) {
-      case 'get': return this.#versioned(params, params.name, this.documents[params.name]);
+      case 'get': return isPgSelection(params.name)
+        ? this.#versioned(params, 'pg_stats', selectPgFields(params.name, this.documents.pg_stats))
+        : this.#versioned(params, params.name, this.documents[params.name]);
       case 'get_counters': return this.#versioned(params, 'counters', this.counters);
       case 'get_counter': return { samples: this.counters[`${params.type}.${params.id}`]?.samples?.[params.path] ?? [] };
       case 'get_metadata': return { metadata: this.metadata[`${params.type}.${params.id}`] ?? null };

@@ -11,6 +11,7 @@ const empty = defineModule({});
 const CALLS = [
   [(mgr) => mgr.get('osd_map'), { documents: ['osd_map'] }, { documents: ['osdmap'] }],
   [(mgr) => mgr.get('daemon_options osd:a'), { documents: ['daemon_options'] }, { documents: ['config'] }],
+  [(mgr) => mgr.get('pg_stats state'), { documents: ['pg_stats'] }, { documents: ['pg_dump'] }],
   [(mgr) => mgr.get('device a'), { documents: ['device'] }, { documents: ['devices'] }],
   [(mgr) => mgr.counters(), { documents: ['*'] }, { documents: ['osd_map'] }],
   [(mgr) => mgr.metadata('osd', '0'), { documents: ['metadata'] }, {}],

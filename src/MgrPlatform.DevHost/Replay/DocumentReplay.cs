@@ -4,6 +4,7 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Documents;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Snapshots;
 
@@ -28,7 +29,7 @@ internal sealed class DocumentReplay(ClusterSnapshot snapshot, ClusterChanges ch
     public async Task<Document?> InterceptAsync(DocumentRead read, Func<Task<Document?>> find)
     {
         var name = read.Name;
-        var isReplayed = !changes.IsClusterChanged && !_supplied.ContainsKey(name);
+        var isReplayed = !changes.IsClusterChanged && !_supplied.ContainsKey(name) && !_supplied.ContainsKey(PgSelection.SourceOf(name));
         if (isReplayed && TakeRecorded(name) is { } recorded)
         {
             return recorded.Code == 0

@@ -78,6 +78,7 @@ public sealed class ManagerBackend(
 
     public Document? FindDocument(string name) =>
         Volatile.Read(ref _pinned).GetValueOrDefault(name)
+        ?? (Volatile.Read(ref _pinned).GetValueOrDefault("pg_stats") is { } pgs ? PinnedSelection.Find(name, pgs) : null)
         ?? (name == DaemonStateIndex.HealthMetricsName ? daemons.HealthMetricsDocument() : state.FindDocument(name));
 
     /// <summary>Overrides a cluster document for modules: for tests on a dev cluster, and for a sidecar's health.</summary>

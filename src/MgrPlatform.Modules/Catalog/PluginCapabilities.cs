@@ -47,7 +47,8 @@ public sealed record PluginCapabilities
     public bool CallRoutes { get; init; }
 
     public bool AllowsDocument(string name) =>
-        Names(Documents, name) || (name.Split(' ', 2) is [("device" or "daemon_options") and var kind, _] && Names(Documents, kind));
+        Names(Documents, name)
+        || (name.Split(' ', 2) is [("device" or "daemon_options" or "pg_stats") and var kind, _] && Names(Documents, kind));
 
     /// <summary>A prefix is allowed when it or its first words are named: <c>osd pool</c> allows <c>osd pool create</c>.</summary>
     public bool AllowsCommand(string prefix) =>

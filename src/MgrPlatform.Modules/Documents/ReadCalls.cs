@@ -73,11 +73,12 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         }
 
         caller.RequireDocument(name);
+        PgSelection.Validate(name);
         var query = OptionQueryParser.Parse(name);
         var (have, changes) = query is null ? (Number(parameters, "have"), Flag(parameters, "changes")) : (0, false);
 
         // These take seconds in a large cluster. The connection must keep reading meanwhile, or the module seems to ignore pings.
-        var isSlow = name is "pg_stats" or "pg_dump" or "pg_progress" or "active_clean_pgs" or "osd_stats";
+        var isSlow = PgSelection.SourceOf(name) is "pg_stats" or "pg_dump" or "pg_progress" or "active_clean_pgs" or "osd_stats";
         return await (isSlow ? Task.Run(ReadAsync, cancellationToken) : ReadAsync());
 
         async Task<Action<Utf8JsonWriter>> ReadAsync() =>
@@ -95,7 +96,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
                 : null;
         }
 
-        await Backend.PrepareAsync(name, cancellationToken);
+        await Backend.PrepareAsync(PgSelection.SourceOf(name), cancellationToken);
         return features.FindDocument(Backend, name);
     }
 

@@ -65,12 +65,6 @@ public static class CephJson
         json.WriteString(name, text[..id.Format(text)]);
     }
 
-    public static void WriteVersion(this Utf8JsonWriter json, string name, EVersion version)
-    {
-        Span<byte> text = stackalloc byte[EVersion.MaxTextLength];
-        json.WriteString(name, text[..version.Format(text)]);
-    }
-
     /// <summary>Writes a time as the monmap does, with the suffix <c>Z</c>.</summary>
     public static void WriteZuluTime(this Utf8JsonWriter json, string name, UTime time) =>
         json.WriteString(name, time.ToString().Replace("+0000", "Z", StringComparison.Ordinal));

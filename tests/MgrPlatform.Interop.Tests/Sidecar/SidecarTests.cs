@@ -185,6 +185,9 @@ public sealed class SidecarTests : IDisposable
         await Eventually.SeeAsync(
             async () => (Ours: Pgs(await AskSidecarAsync("side get pg_stats")), Ceph: await cluster.AskAsync("pg dump pgs -f json", Token)),
             static seen => seen.Ours == Pgs(seen.Ceph), "the PGs are those of ceph-mgr", Token);
+        await Eventually.SeeAsync(
+            async () => (Ours: Pgs(await AskSidecarAsync("side pgs")), Ceph: await cluster.AskAsync("pg dump pgs -f json", Token)),
+            static seen => seen.Ours == Pgs(seen.Ceph), "the selected fields are those of ceph-mgr", Token);
 
         await using var manager = await ManagerProcess.StartAsync(cluster, "y", Token);
         TestModules.Copy("sidecar_py", manager.Plugins);
@@ -207,7 +210,7 @@ public sealed class SidecarTests : IDisposable
             string.Join('\n', FlatDocument.Differences(await cluster.AskAsync(command, Token), await AskSidecarAsync(command)));
 
         static string Pgs(string json) => string.Join('\n', JsonNode.Parse(json)!["pg_stats"]!.AsArray()
-            .Select(static pg => $"{pg!["pgid"]} {pg["state"]} {pg["acting"]!.ToJsonString()} {pg["stat_sum"]!["num_bytes"]}")
+            .Select(static pg => $"{pg!["pgid"]} {pg["state"]} {pg["acting"]!.ToJsonString()} {(pg["stat_sum"] ?? pg)["num_bytes"]}")
             .Order(StringComparer.Ordinal));
     }
 

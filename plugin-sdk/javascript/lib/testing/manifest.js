@@ -89,7 +89,7 @@ function findDenial(capabilities, module, method, params) {
   if (method === 'get' || method in DOCUMENT_OF_CALL) {
     const name = DOCUMENT_OF_CALL[method] ?? params.name;
     return needs('documents', name, `read '${name}'`,
-      (entry) => ['device', 'daemon_options'].includes(entry) && name.startsWith(`${entry} `));
+      (entry) => ['device', 'daemon_options', 'pg_stats'].includes(entry) && name.startsWith(`${entry} `));
   }
   switch (method) {
     case 'send_command': {

@@ -75,3 +75,14 @@ export class Counting extends MgrModule {
     await mgr.store.setJson('total', this.#total);
   }
 }
+
+export async function selectFields(mgr: Mgr): Promise<void> {
+  const [pg] = await mgr.pgStats('state', 'num_bytes');
+  const state: string = pg.state;
+  // @ts-expect-error a value that was not reported is null
+  const bytes: number = pg.num_bytes;
+  // @ts-expect-error this field was not selected
+  pg.acting;
+  // @ts-expect-error there is no such field
+  await mgr.pgStats('stat');
+}

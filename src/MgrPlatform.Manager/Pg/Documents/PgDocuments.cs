@@ -48,6 +48,26 @@ public static class PgDocuments
         return true;
     }
 
+    /// <summary>Writes <c>pg_stats</c> with only some fields of each PG.</summary>
+    public static void WriteSelection(Utf8JsonWriter json, PgMapSnapshot map, PgField[] fields, Release release)
+    {
+        json.WriteStartObject();
+        json.WriteStartArray("pg_stats");
+        foreach (var (id, stat) in map.Pgs)
+        {
+            json.WriteStartObject();
+            foreach (var field in fields)
+            {
+                field.WriteIfReported(json, id, stat, release);
+            }
+
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+        json.WriteEndObject();
+    }
+
     private static void InObject(Utf8JsonWriter json, Action writeMembers)
     {
         json.WriteStartObject();

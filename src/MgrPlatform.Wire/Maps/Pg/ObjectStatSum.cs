@@ -21,7 +21,7 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
     public static readonly ObjectStatSum Zero = new();
 
     // In the order of Ceph's JSON output, which differs from the wire order.
-    private static readonly (string Name, ObjectStat Stat)[] Dumped =
+    internal static readonly (string Name, ObjectStat Stat)[] Dumped =
     [
         ("num_bytes", ObjectStat.Bytes),
         ("num_objects", ObjectStat.Objects),

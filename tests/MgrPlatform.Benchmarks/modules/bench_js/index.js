@@ -25,6 +25,16 @@ module.exports = defineModule({
         await (model ? mgr.placementModel() : mgr.get('pg_stats'));
       },
     },
+    'bench js states name=model,type=CephBool': {
+      desc: 'Count the PGs by state', perm: 'r',
+      async handler({ model }, mgr) {
+        const counts = {};
+        for (const { state } of model ? (await mgr.placementModel()).pgs : await mgr.pgStats('state')) {
+          counts[state] = (counts[state] ?? 0) + 1;
+        }
+        return JSON.stringify(counts);
+      },
+    },
     'bench js parse name=file,type=CephString name=count,type=CephInt': {
       desc: 'Milliseconds that the JSON parser alone takes for a file', perm: 'r',
       handler: ({ file, count }) => {

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Benchmarks.Modules;
@@ -20,4 +21,15 @@ public sealed class Bench : MgrModule
             await Host.GetAsync("pg_stats", cancellationToken);
         }
     }
+
+    [ModuleCommand("bench net states", Permission = "r", Description = "Count the PGs by state")]
+    public async Task<string> CountStatesAsync(bool model, CancellationToken cancellationToken)
+    {
+        var states = model
+            ? (await Host.GetPlacementModelAsync(cancellationToken)).Pgs.Select(static pg => pg.State)
+            : (await Host.GetPgStatsAsync<Pg>(cancellationToken)).Select(static pg => pg.State);
+        return JsonSerializer.Serialize(states.CountBy(static state => state).ToDictionary());
+    }
+
+    private sealed record Pg(string State);
 }

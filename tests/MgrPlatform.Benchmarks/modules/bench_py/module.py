@@ -35,6 +35,14 @@ class Module(MgrModule):
             self.get('pg_stats')
         return HandleCommandResult()
 
+    @CLIReadCommand('bench py states')
+    def states(self, model: bool = False) -> HandleCommandResult:
+        """Count the PGs by state"""
+        from collections import Counter
+        from mgrp import pg_stats, placement_model
+        states = (pg.state for pg in placement_model().pgs) if model else (pg['state'] for pg in pg_stats('state'))
+        return HandleCommandResult(stdout=json.dumps(Counter(states)))
+
     @CLIReadCommand('bench py parse')
     def parse(self, file: str, count: int) -> HandleCommandResult:
         """Milliseconds that the JSON parser alone takes for a file"""

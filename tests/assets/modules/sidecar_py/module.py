@@ -10,6 +10,12 @@ class Module(MgrModule):
         """Show a document"""
         return HandleCommandResult(stdout=json.dumps(self.get(name), sort_keys=True))
 
+    @CLIReadCommand("side pgs")
+    def pgs(self) -> HandleCommandResult:
+        """Show some fields of the PGs"""
+        from mgrp import pg_stats
+        return HandleCommandResult(stdout=json.dumps({"pg_stats": pg_stats("pgid", "state", "acting", "num_bytes")}))
+
     @CLIWriteCommand("side noout")
     def noout(self) -> HandleCommandResult:
         """Change the cluster"""

@@ -1,0 +1,75 @@
+"""Reading less than all statistics of every PG."""
+
+import errno
+import os
+import sys
+import types
+import unittest
+from unittest import mock
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+sys.path.insert(0, HERE)
+
+from fake_host import FakeCluster  # noqa: E402
+import mgrp  # noqa: E402
+from mgrp_runtime import ceph_patches  # noqa: E402
+from mgrp_runtime.errors import HostError  # noqa: E402
+
+PGS = [
+    {"pgid": "1.0", "state": "active+clean", "stat_sum": {"num_bytes": 0}},
+    {"pgid": "1.1", "state": "unknown", "stat_sum": {"num_bytes": 0}},
+]
+
+
+class Selection(unittest.TestCase):
+
+    def load(self, **documents):
+        self.addCleanup(setattr, sys, "path", list(sys.path))
+        self.addCleanup(setattr, sys, "path_hooks", list(sys.path_hooks))
+        FakeCluster(documents=documents).load(os.path.join(HERE, "..", "conformance"))
+
+    def test_a_fake_cluster_returns_only_the_selected_fields_with_none_for_those_not_reported(self):
+        self.load(pg_stats={"pg_stats": PGS})
+        self.assertEqual(
+            [{"pgid": "1.0", "num_bytes": 0, "scrub_schedule": None}, {"pgid": "1.1", "num_bytes": None, "scrub_schedule": None}],
+            mgrp.pg_stats("pgid", "num_bytes", "scrub_schedule"))
+
+    def test_a_wrong_selection_and_missing_statistics_are_errors(self):
+        self.load()
+        for fields, code in ((["stat"], errno.EINVAL), ([], errno.EINVAL), (["state"], errno.ENOENT)):
+            with self.subTest(fields), self.assertRaises(HostError) as raised:
+                mgrp.pg_stats(*fields)
+            self.assertEqual(code, raised.exception.errno)
+        self.assertRaises(TypeError, mgrp.pg_stats, ["state"])
+
+
+class Scrape(unittest.TestCase):
+
+    def run_method(self, member, name="prometheus"):
+        """Returns what the method found in `pg_dump`, and the documents that it read."""
+        read = []
+
+        class Module:
+            def get(self, document):
+                read.append(document)
+                return {"pool_stats": ["pool"]} if document == "pool_stats" else {"pool_stats": ["pool"], "pg_stats": ["pg"]}
+
+            def get_pool_repaired_objects(self):
+                self.found = self.get("pg_dump")[member]
+
+        host = types.SimpleNamespace(module=name, is_ceph_module=True)
+        with mock.patch.object(ceph_patches.host_module, "current", lambda: host):
+            ceph_patches._skip_pgs_in_scrape(Module)
+        module = Module()
+        module.get_pool_repaired_objects()
+        return module.found, read
+
+    def test_prometheus_gets_the_pools_without_the_pgs(self):
+        self.assertEqual((["pool"], ["pool_stats"]), self.run_method("pool_stats"))
+
+    def test_a_version_that_needs_more_still_gets_it(self):
+        self.assertEqual((["pg"], ["pool_stats", "pg_dump"]), self.run_method("pg_stats"))
+        self.assertRaises(KeyError, self.run_method, "nothing")
+
+    def test_another_module_is_not_changed(self):
+        self.assertEqual((["pool"], ["pg_dump"]), self.run_method("pool_stats", name="other"))

@@ -1,0 +1,70 @@
+using MgrPlatform.PluginSdk.Testing;
+
+namespace MgrPlatform.PluginSdk.Tests;
+
+public sealed class PgStatsTests
+{
+    private const string Pgs = """
+        {"pg_stats": [
+          {"pgid": "1.0", "state": "active+clean", "acting": [1, 2], "stat_sum": {"num_bytes": 0},
+           "last_scrub_stamp": "2026-01-02T03:04:05.000006+0100", "last_clean": "0.000000"},
+          {"pgid": "1.1", "state": "unknown", "acting": [], "stat_sum": {"num_bytes": 0}}]}
+        """;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_record_gets_its_fields_and_null_for_those_that_were_not_reported()
+    {
+        await using var test = await TestHost.StartAsync<Reader>(static setup => setup.Documents["pg_stats"] = Pgs);
+
+        var pgs = await test.Module.Host.GetPgStatsAsync<Pg>(Token);
+
+        var scrubbed = new DateTimeOffset(2026, 1, 2, 2, 4, 5, 0, 6, TimeSpan.Zero);
+        Assert.Equal([new Pg("1.0", 0, scrubbed, null, null), new Pg("1.1", null, null, null, null)], pgs);
+        Assert.Same(pgs, await test.Module.Host.GetPgStatsAsync<Pg>(Token));
+
+        test.SetDocument("pg_stats", """{"pg_stats": []}""");
+        Assert.Empty(await test.Module.Host.GetPgStatsAsync<Pg>(Token));
+    }
+
+    [Fact]
+    public async Task A_class_with_computed_properties_reads_a_snapshot()
+    {
+        await using var test = await TestHost.StartAsync<Reader>(setup => setup.Snapshot = "tests/assets/snapshots/format-1.snapshot");
+
+        var pgs = await test.Module.Host.GetPgStatsAsync<MappedPg>(Token);
+
+        Assert.Contains(pgs, static pg => pg.Copies > 0);
+    }
+
+    [Fact]
+    public async Task A_wrong_type_and_missing_statistics_are_errors()
+    {
+        await using var test = await TestHost.StartAsync<Reader>();
+        var host = test.Module.Host;
+
+        var strict = await Assert.ThrowsAsync<InvalidOperationException>(() => host.GetPgStatsAsync<StrictPg>(Token).AsTask());
+        var unknown = await Assert.ThrowsAsync<ModuleCallException>(() => host.GetPgStatsAsync<MisspeltPg>(Token).AsTask());
+        var missing = await Assert.ThrowsAsync<ModuleCallException>(() => host.GetPgStatsAsync<Pg>(Token).AsTask());
+
+        Assert.Contains("'num_bytes' must be nullable", strict.Message, StringComparison.Ordinal);
+        Assert.Contains("no field 'num_byte'", unknown.Message, StringComparison.Ordinal);
+        Assert.Equal(-ErrorCode.NotFound, missing.Errno);
+    }
+
+    public sealed class Reader : MgrModule;
+
+    public sealed class MappedPg
+    {
+        public IReadOnlyList<int>? Acting { get; init; }
+
+        public int? Copies => Acting?.Count;
+    }
+
+    public sealed record Pg(string Pgid, long? NumBytes, DateTimeOffset? LastScrubStamp, DateTimeOffset? LastClean, string? ScrubSchedule);
+
+    public sealed record StrictPg(string State, long NumBytes);
+
+    public sealed record MisspeltPg(long? NumByte);
+}
