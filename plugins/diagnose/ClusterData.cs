@@ -42,6 +42,10 @@ internal sealed class ClusterData(ModuleHost host, CancellationToken cancellatio
         where T : class, IClusterDocument =>
         OnceAsync($"{T.DocumentName} document", () => host.GetAsync<T>(cancellationToken).AsTask());
 
+    /// <summary>It is loaded on each call and not kept, because it is large and each type has only one reader.</summary>
+    public Task<IReadOnlyList<TPg>> GetPgStatsAsync<TPg>() =>
+        LoadAsync("pg_stats", () => host.GetPgStatsAsync<TPg>(cancellationToken).AsTask());
+
     public Task<HealthReport> GetHealthAsync() => OnceAsync("health report", async () =>
     {
         var report = (await GetAsync<HealthDocument>()).ReadReport();

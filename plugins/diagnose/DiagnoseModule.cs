@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using MgrPlatform.PluginSdk;
@@ -11,6 +12,9 @@ public sealed partial class DiagnoseModule : MgrModule
     private const string FailHelp = "Exit with 125 if a finding has this severity or worse, or if the diagnosis is incomplete";
 
     private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <summary>By the ID of the analysis, which is empty for all.</summary>
+    private readonly ConcurrentDictionary<string, SharedRun<Diagnosis>> _runs = new(StringComparer.Ordinal);
 
     private IReadOnlyList<IAnalysis> Analyses => field ??=
     [
@@ -38,7 +42,8 @@ public sealed partial class DiagnoseModule : MgrModule
     }
 
     /// <param name="id">Null for all analyses.</param>
-    private async Task<Diagnosis> RunAsync(string? id, CancellationToken cancellationToken)
+    /// <returns>Concurrent callers share the result, so it must not be changed.</returns>
+    private Task<Diagnosis> RunAsync(string? id, CancellationToken cancellationToken)
     {
         var selected = Analyses.Where(analysis => id is null || analysis.Id == id).ToList();
         if (id is not null && selected.Count == 0)
@@ -47,6 +52,11 @@ public sealed partial class DiagnoseModule : MgrModule
             throw new CommandException(ErrorCode.Invalid, $"there is no analysis '{id}'; the analyses are {ids}");
         }
 
+        return _runs.GetOrAdd(id ?? "", _ => new(token => AnalyzeAsync(selected, token))).RunAsync(cancellationToken);
+    }
+
+    private async Task<Diagnosis> AnalyzeAsync(List<IAnalysis> selected, CancellationToken cancellationToken)
+    {
         var cluster = new ClusterData(Host, cancellationToken);
         return await Monitors.QuorumLoss.FindAsync(selected, cluster) ?? await AnalysisRunner.RunAsync(selected, cluster, Log);
     }

@@ -5,8 +5,30 @@ namespace MgrPlatform.Plugins.Diagnose;
 
 public sealed partial class DiagnoseModule
 {
+    private SharedRun<List<PoolRate>>? _scrubRates;
+
     [ModuleCommand("diagnose scrub-rates", Permission = "r", Description = "Show each pool's scrub rates, late PGs and catch-up date")]
     public async Task<ResultTable> ScrubRatesAsync(CancellationToken cancellationToken)
+    {
+        var run = LazyInitializer.EnsureInitialized(ref _scrubRates, () => new(ComputeScrubRatesAsync));
+
+        // A shallow scrub reads no object data.
+        static long? Bytes(PoolRate rate, double? pgs) => rate.Kind == ScrubKind.Deep ? (long?)(pgs * rate.BytesPerPg) : null;
+        static double? Rounded(double? pgs) => pgs is { } known ? Math.Round(known, 1) : null;
+
+        return ResultTable.Of(await run.RunAsync(cancellationToken))
+            .Text("pool", static rate => rate.Pool)
+            .Text("kind", static rate => rate.Kind.Name)
+            .Number("late", static rate => rate.Late)
+            .Number("required_pgs_per_day", static rate => Rounded(rate.RequiredPgsPerDay), "NEEDS PGS/D")
+            .Number("achieved_pgs_per_day", static rate => Rounded(rate.AchievedPgsPerDay), "GETS PGS/D")
+            .Bytes("required_bytes_per_day", static rate => Bytes(rate, rate.RequiredPgsPerDay), "NEEDS/D")
+            .Bytes("achieved_bytes_per_day", static rate => Bytes(rate, rate.AchievedPgsPerDay), "GETS/D")
+            .Time("catch_up", static rate => rate.CatchUp, "CATCH-UP")
+            .Text("blocker", static rate => rate.Blockers);
+    }
+
+    private async Task<List<PoolRate>> ComputeScrubRatesAsync(CancellationToken cancellationToken)
     {
         ScrubState state;
         try
@@ -18,22 +40,28 @@ public sealed partial class DiagnoseModule
             throw new CommandException(ErrorCode.TryAgain, $"cannot compute the scrub rates: {error.Message}");
         }
 
-        DateTimeOffset? CatchUp(Backlog backlog) =>
-            backlog.Late.Count > 0 && backlog.Forecast() is { } seconds ? state.Now.AddSeconds(seconds) : null;
-
-        // A shallow scrub reads no object data.
-        static long? Bytes(Backlog backlog, double? pgs) => backlog.Kind == ScrubKind.Deep ? (long?)(pgs * backlog.BytesPerPg) : null;
-        static double? Rounded(double? pgs) => pgs is { } known ? Math.Round(known, 1) : null;
-
-        return ResultTable.Of(ScrubReport.Of(state, ScrubKind.All).Backlogs)
-            .Text("pool", static backlog => backlog.Pool.Name)
-            .Text("kind", static backlog => backlog.Kind.Name)
-            .Number("late", static backlog => backlog.Late.Count)
-            .Number("required_pgs_per_day", static backlog => Rounded(backlog.RequiredPgsPerDay), "NEEDS PGS/D")
-            .Number("achieved_pgs_per_day", static backlog => Rounded(backlog.AchievedPgsPerDay), "GETS PGS/D")
-            .Bytes("required_bytes_per_day", static backlog => Bytes(backlog, backlog.RequiredPgsPerDay), "NEEDS/D")
-            .Bytes("achieved_bytes_per_day", static backlog => Bytes(backlog, backlog.AchievedPgsPerDay), "GETS/D")
-            .Time("catch_up", CatchUp, "CATCH-UP")
-            .Text("blocker", static backlog => string.Join(' ', backlog.Blockers.Distinct()));
+        return
+        [
+            .. ScrubReport.Of(state, ScrubKind.All).Backlogs.Select(backlog => new PoolRate(
+                backlog.Pool.Name,
+                backlog.Kind,
+                backlog.Late.Count,
+                backlog.RequiredPgsPerDay,
+                backlog.AchievedPgsPerDay,
+                backlog.BytesPerPg,
+                backlog.Late.Count > 0 && backlog.Forecast() is { } seconds ? state.Now.AddSeconds(seconds) : null,
+                string.Join(' ', backlog.Blockers.Distinct()))),
+        ];
     }
+
+    /// <summary>A row of the table. Unlike a <see cref="Backlog"/>, it is immutable and keeps no PGs, so callers can share it.</summary>
+    private sealed record PoolRate(
+        string Pool,
+        ScrubKind Kind,
+        int Late,
+        double? RequiredPgsPerDay,
+        double? AchievedPgsPerDay,
+        double BytesPerPg,
+        DateTimeOffset? CatchUp,
+        string Blockers);
 }

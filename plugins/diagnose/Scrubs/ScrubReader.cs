@@ -19,9 +19,12 @@ internal static class ScrubReader
             throw new MissingDataException(error);
         }
 
-        var statistics = await cluster.GetAsync("pg_stats");
+        var statistics = await cluster.GetPgStatsAsync<ReportedPg>();
         var now = await cluster.GetNowAsync();
-        var pgs = statistics.Items("pg_stats").ToLookup(static pg => pg.Text("pgid").Split('.')[0], pg => ReadPg(pg, now));
+
+        // A PG that no OSD has reported has no stamps, so it is neither late nor on time.
+        var pgs = statistics.Where(static pg => pg.State != "unknown")
+            .ToLookup(static pg => pg.Pgid[..pg.Pgid.IndexOf('.', StringComparison.Ordinal)], pg => ReadPg(pg, now));
 
         var map = await cluster.GetAsync("osd_map");
         var pools = map.Items("pools").Select(pool => ReadPool(pool, [.. pgs[pool.Text("pool")]], now))
@@ -35,26 +38,44 @@ internal static class ScrubReader
         Options = pool.At("options").Members()
             .Where(static option => option.Value.ValueKind == JsonValueKind.Number && option.Value.GetDouble() > 0)
             .ToDictionary(static option => option.Name, static option => option.Value.GetDouble()),
-        Age = Age(pool, "create_time", now),
+        Age = Age(CephTime.Parse(pool.Text("create_time")), now),
     };
 
-    private static ScrubPg ReadPg(JsonElement pg, DateTimeOffset now)
+    private static ScrubPg ReadPg(ReportedPg pg, DateTimeOffset now)
     {
-        var primary = (int)pg.Number("acting_primary");
-        int[] acting = [.. Osds(pg, "acting").OrderBy(osd => osd != primary)];
-        return new ScrubPg(pg.Text("state"), acting, Age(pg, "last_scrub_stamp", now), Age(pg, "last_deep_scrub_stamp", now))
+        var acting = Osds(pg.Acting);
+        if (acting is [var first, ..] && first != pg.ActingPrimary)
         {
-            Bytes = (long)(pg.At("stat_sum").Number("num_bytes") + pg.At("stat_sum").Number("num_omap_bytes")),
-            Schedule = pg.Text("scrub_schedule"),
-            Targets = [.. Osds(pg, "up").Where(osd => !acting.Contains(osd))],
+            acting = [.. acting.OrderBy(osd => osd != pg.ActingPrimary)];
+        }
+
+        return new ScrubPg(pg.State, acting, Age(pg.LastScrubStamp, now), Age(pg.LastDeepScrubStamp, now))
+        {
+            Bytes = (pg.NumBytes ?? 0) + (pg.NumOmapBytes ?? 0),
+            Schedule = pg.ScrubSchedule ?? "",
+            Targets = [.. Osds(pg.Up).Where(osd => !acting.Contains(osd))],
         };
     }
 
-    private static IEnumerable<int> Osds(JsonElement pg, string set) =>
-        pg.Items(set).Select(static osd => osd.GetInt32()).Where(static osd => osd is not (int.MaxValue or PlacementModel.NoOsd));
+    /// <summary>Most sets have no gap, and are not copied.</summary>
+    private static int[] Osds(int[]? set) =>
+        set.AsSpan().ContainsAny(int.MaxValue, PlacementModel.NoOsd)
+            ? Array.FindAll(set!, static osd => osd is not (int.MaxValue or PlacementModel.NoOsd))
+            : set ?? [];
 
     private static HashSet<string> Flags(string list) => [.. list.Split(',')];
 
-    private static double Age(JsonElement parent, string name, DateTimeOffset now) =>
-        (now - (CephTime.Parse(parent.Text(name)) ?? DateTimeOffset.UnixEpoch)).TotalSeconds;
+    private static double Age(DateTimeOffset? time, DateTimeOffset now) => (now - (time ?? DateTimeOffset.UnixEpoch)).TotalSeconds;
+
+    private sealed record ReportedPg(
+        string Pgid,
+        string State,
+        int[]? Up,
+        int[]? Acting,
+        int? ActingPrimary,
+        DateTimeOffset? LastScrubStamp,
+        DateTimeOffset? LastDeepScrubStamp,
+        string? ScrubSchedule,
+        long? NumBytes,
+        long? NumOmapBytes);
 }

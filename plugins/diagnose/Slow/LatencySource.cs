@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 
@@ -24,13 +25,9 @@ internal sealed class LatencySource
     /// <summary>See <see cref="Reading.IsBusy"/>. A backfill target is only in the up set.</summary>
     public static async Task<IReadOnlySet<int>> ReadBusyOsdsAsync(ClusterData cluster)
     {
-        var pgs = await cluster.IsLiveAsync()
-            ? await cluster.QueryAsync(CephTarget.Mgr, new() { ["prefix"] = "pg ls", ["states"] = new JsonArray([.. BusyStates]) })
-            : await cluster.GetAsync("pg_stats");
-        return pgs.Items("pg_stats")
-            .Where(static pg => pg.Text("state").Split('+').Any(BusyStates.Contains))
-            .SelectMany(static pg => pg.Items("up").Concat(pg.Items("acting")))
-            .Select(static osd => osd.GetInt32())
+        var pgs = await cluster.IsLiveAsync() ? await ListBusyPgsAsync(cluster) : await cluster.GetPgStatsAsync<MappedPg>();
+        return pgs.Where(static pg => pg.State.Split('+').Any(BusyStates.Contains))
+            .SelectMany(static pg => (pg.Up ?? []).Concat(pg.Acting ?? []))
             .ToHashSet();
     }
 
@@ -53,4 +50,14 @@ internal sealed class LatencySource
 
         return WriteCounters.Between(earlier, _previous);
     }
+
+    private static async Task<IEnumerable<MappedPg>> ListBusyPgsAsync(ClusterData cluster)
+    {
+        var reply = await cluster.QueryAsync(CephTarget.Mgr, new() { ["prefix"] = "pg ls", ["states"] = new JsonArray([.. BusyStates]) });
+        return reply.Items("pg_stats").Select(static pg => new MappedPg(pg.Text("state"), Osds(pg, "up"), Osds(pg, "acting")));
+
+        static int[] Osds(JsonElement pg, string set) => [.. pg.Items(set).Select(static osd => osd.GetInt32())];
+    }
+
+    private sealed record MappedPg(string State, int[]? Up, int[]? Acting);
 }
