@@ -21,7 +21,7 @@ from mgrp_runtime.findings import Finding, Findings, FindingsSection
 from mgrp_runtime.jobs import Job, JobStep, job, list_jobs, start_job
 from mgrp_runtime.listening import listen
 from mgrp_runtime.metrics import Counter, Gauge, Histogram
-from mgrp_runtime.pg_fields import PgField, PgStats
+from mgrp_runtime.pg_fields import PgStats
 from mgrp_runtime.pg_statistics import pg_stats
 from mgrp_runtime.placement import PlacementLimit, PlacementModel, PlacementPg, PlacementPool, ShardMove, WhatIfResult, placement_model
 from mgrp_runtime.records import (FixReview, PlacementBucket, PlacementOsd, PreviewFailure, PreviewOsd, PreviewReason, PreviewResult,
@@ -38,7 +38,7 @@ __all__ = [
     "FixReview", "ProposedFix", "RuleLevel", "RuleNeeds", "RuleShortage",
     "PreviewFailure", "PreviewOsd", "PreviewReason", "PreviewResult", "PreviewSpace", "PreviewState", "PreviewStep", "PreviewUsage",
     "placement_model",
-    "PgField", "PgStats", "pg_stats",
+    "PgStats", "pg_stats",
     "call_route", "cron", "every", "listen", "now", "parse_duration", "route", "send_line",
     "Job", "JobStep", "job", "list_jobs", "start_job",
 ]

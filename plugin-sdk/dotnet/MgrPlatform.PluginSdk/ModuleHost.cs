@@ -83,7 +83,7 @@ public sealed class ModuleHost
         _documents.Convert<TDocument>(await GetAsync(TDocument.DocumentName, cancellationToken).ConfigureAwait(false)
             ?? throw new ModuleCallException(-ErrorCode.NotFound, $"the manager has no document '{TDocument.DocumentName}'"));
 
-    /// <summary>Reads some fields of every PG's statistics. It needs the document <c>pg_stats</c>, and costs a small part of it.</summary>
+    /// <summary>Reads some fields of every PG. It needs the document <c>pg_stats</c>, and costs a small part of it.</summary>
     /// <typeparam name="TPg">
     /// A type whose properties name the fields, such as <c>record Pg(string Pgid, string State, long? NumBytes)</c>. All except
     /// <c>Pgid</c> and <c>State</c> must be nullable, because a value that no OSD has reported is null.

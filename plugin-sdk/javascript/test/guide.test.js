@@ -27,13 +27,21 @@ test('The module of the TypeScript page sets its metric', async (t) => {
   assert.equal(host.metric('osds_down'), 1);
 });
 
+test('The example of the PG statistics finds the large PG', async (t) => {
+  const source = `import { defineModule } from 'mgrp';
+    export default defineModule({ methods: { async large(args, mgr) { ${blockOf('cluster-data.md', 'pgStats')} return large; } } });`;
+  const pgs = [{ pgid: '1.0', stat_sum: { num_bytes: 1 } }, { pgid: '1.1', stat_sum: { num_bytes: 2 ** 40 } }];
+  const host = await createTestHost(pluginFolder(t, { 'index.mjs': source }), { documents: { pg_stats: { pg_stats: pgs } } });
+  assert.deepEqual(await host.remote('large'), [{ pgid: '1.1', num_bytes: 2 ** 40 }]);
+});
+
 test('The examples of the topic pages work in one module', async (t) => {
   const blocks = (...pages) => pages.map((page) => blockOf(`${page}.md`, '')).join('');
   const source = `import { defineModule, RouteError, Table } from 'mgrp';
     export default defineModule({
       ${blocks('commands', 'options', 'metrics', 'routes', 'schedules')}
       methods: {
-        async store(args, mgr) { ${blocks('health-checks', 'cluster-data')} return osds; },
+        async store(args, mgr) { ${blocks('health-checks')} ${blockOf('cluster-data.md', 'owned/noout')} return osds; },
         rows: () => table([{ name: 'rbd', stats: { stored: 7 } }]).rows,
       },
     });

@@ -5,7 +5,7 @@ using MgrPlatform.Modules.Documents;
 
 namespace MgrPlatform.Manager.Backend;
 
-/// <summary>Selects fields from a <c>pg_stats</c> that a test has supplied. It can be any JSON, and a field that it lacks is null.</summary>
+/// <summary>Selects fields from a <c>pg_stats</c> that a test has supplied. A field that it lacks is null.</summary>
 internal static class PinnedSelection
 {
     // Modules keep the highest version of a document that they have seen, so this is above any that the PG map has given them.

@@ -15,7 +15,7 @@ public sealed class OsdMapTreeTests
     {
         var map = DraftedMap.Of(RackMap.Load(), new OsdMapDraft { CompatWeights = new Dictionary<int, double> { [0] = 77 } });
 
-        var tree = Encoding.UTF8.GetString(OutputBuffer.Collect(output => DocumentJson.Write(output, new OsdTree(map, []).Write)).Span);
+        var tree = Encoding.UTF8.GetString(OutputBuffer.Collect(output => DocumentJson.Write(output, new OsdTree(map, []).Write)));
 
         Assert.Contains("\"pool_weights\":{\"(compat)\":[77.0]},\"exists\":1,", tree, StringComparison.Ordinal);
     }

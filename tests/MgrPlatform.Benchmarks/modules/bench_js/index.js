@@ -29,7 +29,7 @@ module.exports = defineModule({
       desc: 'Count the PGs by state', perm: 'r',
       async handler({ model }, mgr) {
         const counts = {};
-        for (const { state } of model ? (await mgr.placementModel()).pgs : await mgr.pgStats('state')) {
+        for (const { state } of model ? (await mgr.placementModel()).pgs : await mgr.pgStats('pgid', 'state')) {
           counts[state] = (counts[state] ?? 0) + 1;
         }
         return JSON.stringify(counts);

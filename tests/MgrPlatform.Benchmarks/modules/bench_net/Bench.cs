@@ -31,5 +31,5 @@ public sealed class Bench : MgrModule
         return JsonSerializer.Serialize(states.CountBy(static state => state).ToDictionary());
     }
 
-    private sealed record Pg(string State);
+    private sealed record Pg(string Pgid, string State);
 }

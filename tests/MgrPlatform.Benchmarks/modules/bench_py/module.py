@@ -40,7 +40,7 @@ class Module(MgrModule):
         """Count the PGs by state"""
         from collections import Counter
         from mgrp import pg_stats, placement_model
-        states = (pg.state for pg in placement_model().pgs) if model else (pg['state'] for pg in pg_stats('state'))
+        states = (pg.state for pg in placement_model().pgs) if model else (pg['state'] for pg in pg_stats('pgid', 'state'))
         return HandleCommandResult(stdout=json.dumps(Counter(states)))
 
     @CLIReadCommand('bench py parse')
