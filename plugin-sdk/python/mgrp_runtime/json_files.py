@@ -172,10 +172,14 @@ class _SlicedParser:
 def _guess_boundary(text: str) -> int:
     """Returns the index of the last comma that is not inside a member, or -1. A comma or bracket in a string can mislead it."""
     depth = text.count("{") + text.count("[") - text.count("}") - text.count("]")
-    for token in re.finditer(r"[][{},]", text[::-1]):
+    backwards, position = text[::-1], 0
+    # Not `finditer`: each call leaves a new string in the interpreter's attribute cache, which keeps a whole 1 MiB arena in memory.
+    search = re.compile(r"[][{},]").search
+    while token := search(backwards, position):
+        position = token.end()
         character = token.group()
         if character != ",":
             depth += -1 if character in _CLOSERS else 1
         elif depth <= 0:
-            return len(text) - token.end()
+            return len(text) - position
     return -1
