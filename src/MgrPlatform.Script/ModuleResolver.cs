@@ -37,7 +37,7 @@ public static class ModuleResolver
             return BuiltIn + bare.Replace('/', '.');
         }
 
-        if (from.StartsWith(BuiltIn, StringComparison.Ordinal) || (name == "./watchdog.js" && from == Path.Combine(sdk, "lib", "main.js")))
+        if (from.StartsWith(BuiltIn, StringComparison.Ordinal) || IsReplacedSdkFile(name, from, sdk))
         {
             return BuiltIn + Path.GetFileNameWithoutExtension(name);
         }
@@ -53,6 +53,10 @@ public static class ModuleResolver
         };
         return file is null ? null : Path.GetFullPath(file);
     }
+
+    /// <summary>These files of the SDK need V8, so a built-in file of the same name replaces them.</summary>
+    private static bool IsReplacedSdkFile(string name, string from, string sdk) =>
+        name is "./watchdog.js" or "./garbage.js" && Path.GetDirectoryName(from) == Path.Combine(sdk, "lib");
 
     internal static bool IsEsModule(string file) => Path.GetExtension(file) switch
     {

@@ -53,6 +53,7 @@ internal sealed partial class RunnerProcess : IDisposable
             return 1;
         }
 
+        IdleMemory.IsRunnerProcess = true;
         using var connection = new Connection(socket);
         using var runner = new RunnerProcess(settings, connection);
         using var hanging = hangUp.Register(connection.HangUp);

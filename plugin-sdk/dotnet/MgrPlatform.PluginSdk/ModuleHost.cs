@@ -22,7 +22,7 @@ public sealed class ModuleHost
         IHostChannel channel, ModuleIdentity identity, ModuleOptions options, ModuleStore store, ModuleRules rules, TimeProvider time)
     {
         _channel = channel;
-        _documents = new DocumentCache(channel);
+        _documents = new DocumentCache(channel, TimeProvider.System);
         Identity = identity;
         Options = options;
         Store = store;

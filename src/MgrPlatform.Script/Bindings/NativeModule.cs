@@ -128,6 +128,7 @@ internal sealed class NativeModule(ScriptRun run)
             var callback = args[1]; // The engine uses the array again.
             return run.Loop.Schedule(args[0].AsNumber(), () => callback.Call());
         });
+        Action("collectWhenIdle", static _ => IdleCollector.Request());
         Action("exit", args =>
         {
             run.Exit(TypeConverter.ToInt32(args.At(0)));

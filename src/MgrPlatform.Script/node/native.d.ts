@@ -4,6 +4,7 @@ type Done<T> = (error: Error | null, value?: T) => void;
 export const facts: { pid: number; execPath: string; folder: string; hostname: string; arch: string; env: Record<string, string> };
 export function now(): number;
 export function exit(code: number): never;
+export function collectWhenIdle(): void;
 export function print(stream: 1 | 2, text: string): void;
 export function schedule(ms: number, callback: () => void): number;
 export function unschedule(id: number): void;
