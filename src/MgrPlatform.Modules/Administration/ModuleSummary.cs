@@ -62,6 +62,7 @@ internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner san
         yield return ("Reason:", status.Reason);
         yield return ("Blocked:", status.BlockedBy);
         yield return ("Reload failed:", status.ReloadProblem);
+        yield return ("Reload needed:", agent.FindOutdatedHeapLimit() ?? "");
         yield return ("Attach:", agent.IsAttaching ? "waiting for a runner to be started by hand" : "");
         if (status.ProcessId is { } id)
         {

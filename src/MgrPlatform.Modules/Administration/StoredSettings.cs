@@ -38,7 +38,7 @@ internal sealed class StoredSettings(
         var result = CommandOutput.WantsJson(request)
             ? CommandOutput.Json(new JsonArray([.. options.Select(option => ToJson(agent, option))]), request.Format)
             : CommandOutput.Rows(request, Columns, options.Select(option => Row(agent, option, isForPerson: true)));
-        return result with { Status = ReloadNote(agent) };
+        return result with { Status = ReloadNote(agent) ?? agent.FindOutdatedHeapLimit() ?? "" };
     }
 
     private async Task<CommandResult> PurgeAsync(string module, CommandRequest request, CancellationToken cancellationToken)
@@ -137,7 +137,8 @@ internal sealed class StoredSettings(
         }
 
         json["is_set"] = IsSet(agent, option);
-        json["needs_reload"] = NeedsReload(agent, option);
+        json["needs_reload"] = NeedsReload(agent, option)
+            || (option.Name == OperatorLimits.Memory && agent.FindOutdatedHeapLimit() is not null);
         return json;
     }
 
@@ -148,10 +149,10 @@ internal sealed class StoredSettings(
         && !run.Declarations.All<IDeclaredItem>().Any(item => item.FollowedOption == option.Name)
         && loaded.GetValueOrDefault(KeyOf(agent, option)) != secrets.GetOptions().GetValueOrDefault(KeyOf(agent, option));
 
-    private string ReloadNote(ModuleAgent agent)
+    private string? ReloadNote(ModuleAgent agent)
     {
         var changed = agent.Declarations.Options.Where(option => NeedsReload(agent, option)).Select(static option => option.Name).ToList();
-        return changed.Count == 0 ? "" : $"the module may still use the old value of {string.Join(", ", changed)}, "
+        return changed.Count == 0 ? null : $"the module may still use the old value of {string.Join(", ", changed)}, "
             + agent.AdaptHints($"which it does not declare as 'runtime'; to apply the change, run 'ceph module reload {agent.Name}'");
     }
 

@@ -11,8 +11,9 @@ namespace MgrPlatform.Modules.Catalog;
 /// </summary>
 internal static class OperatorLimits
 {
+    public const string Memory = "memory_mib";
+
     private const string Deadline = "command_deadline_s";
-    private const string Memory = "memory_mib";
     private const string Processes = "processes";
     private const string Data = "data_mib";
     private const int MaxDeadline = 30 * 24 * 3600; // The longest time that a timer supports.
@@ -75,7 +76,7 @@ internal static class OperatorLimits
         };
     }
 
-    private static bool IsDeclared(ImmutableArray<OptionDeclaration> own, string name) => own.Any(option => option.Name == name);
+    public static bool IsDeclared(ImmutableArray<OptionDeclaration> own, string name) => own.Any(option => option.Name == name);
 
     private static OptionDeclaration Option(string name, string type, int largest, string description, string more) => new(
         name, type, null, description, more, JsonValue.Create(0), JsonValue.Create(largest), [], [], [], Runtime: true);

@@ -104,6 +104,11 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public PluginLimits LimitsOf(Plugin plugin, ModuleDeclarations declarations) =>
         OperatorLimits.Apply(plugin.Limits, Name, OperatorLimits.AreReserved(plugin) ? [] : declarations.Options, _env.Backend.Options);
 
+    /// <summary>Null unless the loaded run's runtime was started with another <c>memory_mib</c> than the current one.</summary>
+    public string? FindOutdatedHeapLimit() => Loaded is { Runner.Heap: { } heap } run && heap.MemoryMib != run.Limits.MemoryMib
+        ? AdaptHints($"memory_mib has changed since the module started; to apply it to the module's heap, run 'ceph module reload {Name}'")
+        : null;
+
     public void SetPlugin(Plugin? plugin) => Volatile.Write(ref _plugin, plugin is null ? null : RequireManifest(plugin));
 
     public void Post(ModuleInput input) => _inbox.Add(input);

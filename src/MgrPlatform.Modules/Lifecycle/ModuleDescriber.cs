@@ -98,5 +98,8 @@ internal sealed class ModuleDescriber(ModuleAgent agent, HostEnvironment env, Ag
     }
 
     private RunnerStart DescribingStart(Plugin plugin) =>
-        new(plugin, RunnerStart.DescribingRun, new ModuleCalls(shared.Features, agent, plugin, RunnerStart.DescribingRun), agent.Log);
+        new(plugin, RunnerStart.DescribingRun, new ModuleCalls(shared.Features, agent, plugin, RunnerStart.DescribingRun), agent.Log)
+        {
+            CurrentLimits = () => agent.LimitsOf(plugin, agent.Declarations),
+        };
 }

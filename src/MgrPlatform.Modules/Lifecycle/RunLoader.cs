@@ -142,6 +142,7 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
             OtherRuns = [.. agent.Runs.Loaded.Select(static run => run.Number)],
             UsesDebugger = UsesDebugger,
             Confinement = _confinement,
+            CurrentLimits = () => agent.LimitsOf(plugin, agent.Declarations),
         };
     }
 

@@ -20,6 +20,9 @@ public sealed record LaunchPlan(
     /// <summary>A runner that has any cannot join a process that is already running.</summary>
     internal ImmutableArray<LaunchFile> Files { get; init; } = [];
 
+    /// <summary>Null if the runtime has no limit of its own, or one that does not depend on <c>memory_mib</c>.</summary>
+    internal HeapLimit? Heap { get; init; }
+
     /// <summary>The process may start before this has completed, but must not load the module yet.</summary>
     internal Task Build { get; init; } = Task.CompletedTask;
 

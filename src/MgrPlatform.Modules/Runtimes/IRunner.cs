@@ -28,6 +28,9 @@ public interface IRunner : IAsyncDisposable
     /// <summary>Whether it can send one.</summary>
     bool SendsLargeMessages => true;
 
+    /// <summary>Null if its runtime has no limit that was derived from <c>memory_mib</c>.</summary>
+    internal HeapLimit? Heap => null;
+
     /// <summary>Its sandbox; null when it is unconfined.</summary>
     Confinement? Confinement => null;
 

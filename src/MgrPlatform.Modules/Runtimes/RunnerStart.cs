@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Settings;
@@ -8,7 +9,7 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Runtimes;
 
 /// <summary>What it takes to start one run of a plugin.</summary>
-/// <param name="Plugin">The plugin to run, with its limits.</param>
+/// <param name="Plugin">The plugin to run.</param>
 /// <param name="Run">Counts the runs of this module; part of the names of its private files.</param>
 /// <param name="Calls">Handles the module's calls to the host.</param>
 /// <param name="Log">Where its output goes.</param>
@@ -33,6 +34,9 @@ public sealed record RunnerStart(
     /// <summary>Null for an unconfined run.</summary>
     public Confinement? Confinement { get; init; }
 
+    /// <summary>Returns the module's limits with the operator's current values.</summary>
+    internal Func<PluginLimits> CurrentLimits { get; init; } = () => Plugin.Limits;
+
     /// <summary>Called with true before a build, and with false after it.</summary>
     internal Action<bool>? ReportBuild { get; init; }
 
@@ -54,6 +58,8 @@ public sealed record RunnerStart(
 
     /// <summary>Whether the run is trusted like the manager's own code. A module that is not enabled is never trusted.</summary>
     internal bool HasHostIsolation => Plugin.IsInHost && Run != DescribingRun && Confinement is null && !UsesDebugger;
+
+    internal HeapLimit CurrentHeapLimit() => new(Plugin.Name, CurrentLimits().MemoryMib);
 
     internal void Add(AssemblyReview review)
     {

@@ -2,9 +2,11 @@ using System.Collections.Immutable;
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Settings;
+using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Supervision;
 
@@ -18,6 +20,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<string, DataWatch> _data = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (int Run, int MemoryMib)> _reportedHeapLimits = new(StringComparer.Ordinal);
     private TimeSpan? _lastWatch;
 
     public void Register(FeatureRegistry registry)
@@ -65,6 +68,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
             }
 
             var limits = run?.Limits ?? agent.LimitsOf(plugin, agent.Declarations);
+            FollowHeapLimit(agent, run, limits);
             var dataExcess = FindDataExcess(agent, run?.Number, limits, run is null ? candidates[0].Usage : usage, now);
             KillGreedyCandidates(agent, candidates, dataExcess);
             if (HasHostStalled(lastWatch: now - elapsed))
@@ -90,6 +94,37 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         }
     }
 
+    /// <summary>Acts once for each run and value when a run's heap limit differs from the module's limit.</summary>
+    private void FollowHeapLimit(ModuleAgent agent, ModuleRun? run, PluginLimits limits)
+    {
+        if (run is null || agent.FindOutdatedHeapLimit() is not { } note)
+        {
+            _reportedHeapLimits.Remove(agent.Name);
+            return;
+        }
+
+        if (_reportedHeapLimits.GetValueOrDefault(agent.Name) == (run.Number, limits.MemoryMib))
+        {
+            return;
+        }
+
+        _reportedHeapLimits[agent.Name] = (run.Number, limits.MemoryMib);
+
+        // A module's first run can start before the host knows that memory_mib is the module's own option, and not a limit.
+        var isOwnOption =
+            !OperatorLimits.AreReserved(run.Plugin) && OperatorLimits.IsDeclared(run.Declarations.Options, OperatorLimits.Memory);
+
+        // An operator's 'module reload' reaches only the active manager.
+        if (isOwnOption || agent.IsStandby)
+        {
+            agent.Post(new ModuleInput.Reload());
+        }
+        else
+        {
+            agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, note);
+        }
+    }
+
     /// <summary>A long garbage collection, a paused machine or a backlog of OSD reports is not the fault of any module.</summary>
     private bool HasHostStalled(TimeSpan lastWatch) =>
         env.Clock() - lastWatch > (signals.WasIdle ? env.Options.IdleInterval : env.Options.AccountInterval) + MaxPause
@@ -105,7 +140,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         if (used.ResidentBytes > limits.MemoryMib * Mebibyte)
         {
             return $"it used {used.ResidentBytes / Mebibyte} MiB of memory{when}; its limit is {limits.MemoryMib} MiB "
-                + Advice(module, "memory_mib");
+                + (runner.Heap?.Advice ?? Advice(module, OperatorLimits.Memory));
         }
 
         return used.Processes > limits.Processes

@@ -5,6 +5,9 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>Exceptions of module code as the protocol reports them.</summary>
 internal static class Failures
 {
+    /// <summary>The host's explanation of a full heap, with the limit and how to raise it.</summary>
+    private static readonly string? HeapExhausted = Environment.GetEnvironmentVariable("MGRP_HEAP_EXHAUSTED");
+
     public static ModuleCallException ToCallException(Exception error, CancellationToken cancellationToken)
     {
         if (error is OperationCanceledException)
@@ -23,9 +26,13 @@ internal static class Failures
         return new ModuleCallException(-ErrorCode.Invalid, Summarize(error), Traceback(error)) { File = file, Line = line };
     }
 
-    public static string Summarize(Exception error) => Describe(error, static it => $"{it.GetType().Name}: {it.Message}");
+    public static string Summarize(Exception error) =>
+        Describe(error, static it => $"{it.GetType().Name}: {(IsHeapExhausted(it) ? HeapExhausted : it.Message)}");
 
-    public static string Traceback(Exception error) => Describe(error, static it => it.ToString());
+    public static string Traceback(Exception error) =>
+        Describe(error, static it => IsHeapExhausted(it) ? $"{it}\n{HeapExhausted}" : it.ToString());
+
+    private static bool IsHeapExhausted(Exception error) => HeapExhausted is not null && error.GetBaseException() is OutOfMemoryException;
 
     /// <summary>Describing runs the module's code and opens symbol files. If that fails, the failure must still be reported.</summary>
     private static string Describe(Exception error, Func<Exception, string> describe)

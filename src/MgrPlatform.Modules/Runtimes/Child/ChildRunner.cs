@@ -56,6 +56,8 @@ internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles 
     /// <summary>What <c>initialize</c> names as the directory for the files of the runner's messages.</summary>
     public string? MessageFolder => files.IsAccepted ? files.RunnerFolder : null;
 
+    public HeapLimit? Heap => IsShared || launch.Start.Attach || launch.Start.UsesDebugger ? null : launch.Plan.Heap;
+
     public bool IsBlameless => _process is SharedTenant { IsBlameless: true };
 
     public ProcessUsage? Usage => _process is null ? _attached?.Measure() : _process.Usage;

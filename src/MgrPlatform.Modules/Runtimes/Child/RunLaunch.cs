@@ -15,7 +15,9 @@ internal sealed record RunLaunch(RunnerStart Start, LaunchPlan Plan, ImmutableDi
     public RunOutput Errors { get; } = new(line => Start.Log.Write(LogLevel.Warning, "stderr", line));
 
     /// <summary>The last lines of stderr and any diagnosis from the sandbox, to append to a failure reason.</summary>
-    public string LastOutput => Start.Confinement?.Explain(Errors.LastOutput) ?? Errors.LastOutput;
+    public string LastOutput => Errors.HasReportedFullHeap && Plan.Heap is { } heap
+        ? $": {heap.Exhausted}"
+        : Start.Confinement?.Explain(Errors.LastOutput) ?? Errors.LastOutput;
 
     public void Print(int stream, string text) => (stream == 1 ? Output : Errors).Take(Encoding.UTF8.GetBytes(text));
 

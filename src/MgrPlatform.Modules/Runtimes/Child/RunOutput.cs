@@ -1,12 +1,13 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Text;
+using System.Text.RegularExpressions;
 using MgrPlatform.Modules.Logs;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 
 /// <summary>Splits a run's stdout or stderr into lines. Long lines are truncated, and the log drops excessive output.</summary>
-internal sealed class RunOutput(Action<string> write)
+internal sealed partial class RunOutput(Action<string> write)
 {
     private const int MaxLineLength = ModuleLog.LineLength * 2;
 
@@ -15,6 +16,9 @@ internal sealed class RunOutput(Action<string> write)
 
     /// <summary>The last lines of output, to append to a failure reason; empty when there was no output.</summary>
     public string LastOutput => _last is { IsEmpty: false } last ? $": {string.Join(" | ", last)}" : "";
+
+    /// <summary>The runtime has printed that it is exiting for lack of memory. A native stack trace may have followed that line.</summary>
+    public bool HasReportedFullHeap { get; private set; }
 
     public async Task PumpAsync(Stream stream)
     {
@@ -44,6 +48,7 @@ internal sealed class RunOutput(Action<string> write)
             {
                 var text = Encoding.UTF8.GetString(_line.WrittenSpan);
                 _line.ResetWrittenCount();
+                HasReportedFullHeap |= FullHeap().IsMatch(text);
                 write(text);
 
                 // .NET prints the reason for a crash first, such as a missing ICU library. Its stack trace would displace that line.
@@ -52,4 +57,12 @@ internal sealed class RunOutput(Action<string> write)
             }
         }
     }
+
+    // The messages of Node.js, of .NET and of Jint.
+    [GeneratedRegex("""
+        ^( FATAL\ ERROR:.*\ out\ of\ memory
+         | Out\ of\ memory\.$ | Unhandled\ exception\.\ System\.OutOfMemoryException
+         | it\ took\ more\ than\ \d+\ MiB\ of\ memory )
+        """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
+    private static partial Regex FullHeap();
 }

@@ -12,6 +12,12 @@ namespace MgrPlatform.Modules.Runtimes.DotNet;
 /// <summary>Starts .NET modules in a child: the SDK's runner under <c>dotnet</c>, with a private copy of the built plugin.</summary>
 internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds builds) : ILaunchPlanner
 {
+    /// <summary>The text that the SDK adds when it reports an <see cref="OutOfMemoryException"/>.</summary>
+    private const string ExhaustedVariable = "MGRP_HEAP_EXHAUSTED";
+
+    private const string ProjectHeapExhausted =
+        "it ran out of heap memory; its project sets the limit with System.GC.HeapHardLimit, which overrides memory_mib";
+
     private static readonly Version Oldest = new(10, 0);
 
     /// <summary>What the runner adds to a module's dependencies. Its SDK must win over any copy that the module has.</summary>
@@ -60,6 +66,9 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
         return isNextToAssembly && !file.AsSpan().ContainsAny(':', ';') ? file : null;
     }
 
+    private static LaunchPlan WithHeap(LaunchPlan plan, HeapLimit heap) =>
+        plan with { Heap = heap, Environment = plan.Environment.SetItem(ExhaustedVariable, heap.Exhausted) };
+
     private LaunchPlan AddDependencies(LaunchPlan plan, Plugin plugin, string assembly)
     {
         var sdk = Path.GetDirectoryName(Runner)!;
@@ -80,18 +89,27 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
             return plan with { Environment = ManagerEnvironment() };
         }
 
-        var limit = (long)start.Plugin.Limits.MemoryMib * 1024 * 1024 * 9 / 10;
+        var heap = start.CurrentHeapLimit();
+        long? limit = heap.IsUnlimited ? null : heap.Bytes;
         if (RuntimeSettings.ApplyTo(start.Plugin))
         {
-            return new RuntimeSettings(assembly).Apply(plan, Runner, start.Attach ? null : limit);
+            var settings = new RuntimeSettings(assembly);
+            plan = settings.Apply(plan, Runner, start.Attach ? null : limit);
+            return settings.HasHeapLimit
+                ? plan with { Environment = plan.Environment.SetItem(ExhaustedVariable, ProjectHeapExhausted) }
+                : WithHeap(plan, heap);
         }
 
         var environment = ImmutableDictionary<string, string>.Empty
-            .Add("DOTNET_GCHeapHardLimit", limit.ToString("X", CultureInfo.InvariantCulture))
             .Add("DOTNET_gcServer", "0")
             .Add("DOTNET_TieredPGO", "0")
             .Add("DOTNET_NOLOGO", "1");
-        return plan with { Environment = environment };
+        if (limit is { } bytes)
+        {
+            environment = environment.Add("DOTNET_GCHeapHardLimit", bytes.ToString("X", CultureInfo.InvariantCulture));
+        }
+
+        return WithHeap(plan with { Environment = environment }, heap);
     }
 
     private LaunchPlan Plan(RunnerStart start)

@@ -60,6 +60,8 @@ internal sealed class RuntimeSettings
     /// <summary>Equal for two builds that can run in the same process.</summary>
     public string Identity { get; } = "";
 
+    public bool HasHeapLimit => _properties.Keys.Any(static name => name.StartsWith(HeapLimit, StringComparison.Ordinal));
+
     private bool NeedsIcu => "false".Equals(_properties.GetValueOrDefault(Invariant)?.ToString(), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>A module is the application unless its process is meant for others too.</summary>
@@ -109,7 +111,7 @@ internal sealed class RuntimeSettings
 
         // Without this setting, a culture that has no data throws. With it, "1,5" in German would be 15.
         merged.Remove(PredefinedCulturesOnly);
-        if (heapLimit is not null && !_properties.Keys.Any(static name => name.StartsWith(HeapLimit, StringComparison.Ordinal)))
+        if (heapLimit is not null && !HasHeapLimit)
         {
             merged[HeapLimit] = heapLimit;
         }

@@ -20,14 +20,14 @@ internal sealed class NodePlanner(ModuleHostOptions options) : ILaunchPlanner
 
     public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken)
     {
-        // The heap limit is slightly below the memory limit, so that node itself reports running out of memory, with a stack.
-        var heap = Math.Max(16, start.Plugin.Limits.MemoryMib * 9 / 10);
+        // A module without a limit needs the option too, because V8's default is at most 4 GiB.
+        var heap = start.CurrentHeapLimit();
         return Task.FromResult(new LaunchPlan(
             Interpreter.Untrusted(start) ?? Interpreter.Find(Program(start), Question)?.Path ?? Program(start),
-            [string.Create(CultureInfo.InvariantCulture, $"--max-old-space-size={heap}"), Runner],
+            [string.Create(CultureInfo.InvariantCulture, $"--max-old-space-size={heap.Bytes >> 20}"), Runner],
             ImmutableDictionary<string, string>.Empty,
             start.Plugin.Manifest?.Entry,
-            CanDumpStacks: false) { Engine = "node" });
+            CanDumpStacks: false) { Engine = "node", Heap = heap });
     }
 
     private string Program(RunnerStart start) => start.Plugin.Manifest?.Interpreter ?? options.Node;

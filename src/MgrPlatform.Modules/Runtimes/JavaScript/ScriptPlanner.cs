@@ -15,22 +15,27 @@ internal sealed class ScriptPlanner(ModuleHostOptions options) : ILaunchPlanner
 
     public string? FindObstacle(RunnerStart start) => IsJint(start) ? null : _node.FindObstacle(start);
 
-    public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken) => !IsJint(start)
-        ? _node.PlanAsync(start, cancellationToken)
-        : Task.FromResult(LaunchPlan.OfOwn(options, "jint/mgrp-js", Path.Combine(options.SdkDirectory, "javascript")) with
+    public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken) =>
+        IsJint(start) ? Task.FromResult(PlanJint(start)) : _node.PlanAsync(start, cancellationToken);
+
+    private LaunchPlan PlanJint(RunnerStart start)
+    {
+        // With host isolation, memory_mib limits what a module allocates without yielding.
+        var heap = start.HasHostIsolation ? start.CurrentHeapLimit() : null;
+        ImmutableDictionary<string, string> turnLimit = heap is { IsUnlimited: false }
+            ? [new(ScriptOptions.TurnMibVariable, heap.MemoryMib.ToString(CultureInfo.InvariantCulture))]
+            : [];
+        return LaunchPlan.OfOwn(options, "jint/mgrp-js", Path.Combine(options.SdkDirectory, "javascript")) with
         {
             Entry = start.Plugin.Manifest?.Entry,
             Engine = "jint",
-            Environment = TurnLimit(start)
+            Heap = heap,
+            Environment = turnLimit
                 .Add("DOTNET_GCgen0size", "100000") // 1 MiB. The default is the size of the CPU cache.
                 .Add("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1")
                 .Add("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", "1"),
-        });
-
-    /// <summary>With host isolation, <c>memory_mib</c> limits what a module allocates without yielding.</summary>
-    private static ImmutableDictionary<string, string> TurnLimit(RunnerStart start) => start.HasHostIsolation
-        ? [new(ScriptOptions.TurnMibVariable, start.Plugin.Limits.MemoryMib.ToString(CultureInfo.InvariantCulture))]
-        : [];
+        };
+    }
 
     private bool IsJint(RunnerStart start) => start.Plugin.Manifest is { Engine: ScriptEngine.Jint }
         || (start.Plugin.Manifest is { Engine: ScriptEngine.Auto, Interpreter: null } && _node.FindObstacle(start) is not null);

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Settings;
@@ -127,11 +126,12 @@ internal sealed class SharedProcess
 
         _accounts.Look();
         _looked = _env.Clock();
-        var limit = OwnMib + (long)_tenants.Max(tenant =>
-            OperatorLimits.Apply(tenant.Plugin.Limits, tenant.Plugin.Name, [], _env.Backend.Options).MemoryMib);
+        var largest = _tenants.MaxBy(static tenant => tenant.MemoryLimitMib)!;
+        var limit = OwnMib + (long)largest.MemoryLimitMib;
         if (_accounts.ResidentBytes >> 20 > limit)
         {
-            EndForGrowth($"the process used {_accounts.ResidentBytes >> 20} MiB of memory, and its limit is {limit} MiB");
+            EndForGrowth($"the process used {_accounts.ResidentBytes >> 20} MiB of memory, and its limit is {limit} MiB "
+                + $"('ceph config set mgr mgr/{largest.Plugin.Name}/memory_mib N' raises it)");
         }
     }
 

@@ -20,6 +20,8 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
 
     public Plugin Plugin => launch.Start.Plugin;
 
+    public int MemoryLimitMib => launch.Start.CurrentLimits().MemoryMib;
+
     public int? Id => process.Launcher.Id;
 
     /// <summary>Null, or why the module cannot run in the shared process.</summary>
