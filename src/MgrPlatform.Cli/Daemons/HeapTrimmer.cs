@@ -17,7 +17,11 @@ internal sealed class HeapTrimmer : IDisposable
     /// <summary>A daemon that has allocated more than this since the last check is still busy.</summary>
     private const long QuietBytes = 8 << 20;
 
+    /// <summary>The checks at which a requested trim collects. .NET frees a pooled array only after it has been unused for a minute.</summary>
+    private static readonly int[] RequestedChecks = [1, 2, 9, 10];
+
     private readonly AlignedTimer _timer;
+    private Request? _request;
     private long _allocated;
     private long _trimmedBytes;
 
@@ -25,16 +29,28 @@ internal sealed class HeapTrimmer : IDisposable
 
     public void Dispose() => _timer.Dispose();
 
+    /// <summary>Compacts a heap of any size, for a daemon that has just dropped most of its data.</summary>
+    /// <param name="mayPause">Whether the daemon can afford a pause now. If not, that collection is skipped.</param>
+    public void TrimWhile(Func<bool> mayPause) => Volatile.Write(ref _request, new Request(mayPause));
+
     private void Check()
     {
         var before = _allocated;
         _allocated = GC.GetTotalAllocatedBytes();
         var heap = GC.GetGCMemoryInfo();
         var hasGrown = heap.TotalCommittedBytes - _trimmedBytes > MinGrowthBytes;
-        if (hasGrown && _allocated - before < QuietBytes && heap.HeapSizeBytes - heap.FragmentedBytes < MaxHeapBytes)
+        var isRequested = Volatile.Read(ref _request)?.IsDue() == true;
+        if (isRequested || (hasGrown && _allocated - before < QuietBytes && heap.HeapSizeBytes - heap.FragmentedBytes < MaxHeapBytes))
         {
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             _trimmedBytes = GC.GetGCMemoryInfo().TotalCommittedBytes;
         }
+    }
+
+    private sealed class Request(Func<bool> mayPause)
+    {
+        private int _checks;
+
+        public bool IsDue() => RequestedChecks.Contains(++_checks) && mayPause();
     }
 }

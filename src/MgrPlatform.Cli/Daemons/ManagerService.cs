@@ -79,6 +79,8 @@ internal static class ManagerService
             }
 
             host = await starting;
+            var daemon = host.Daemon;
+            daemon.TermEnded += () => trimmer.TrimWhile(() => daemon.Role == ManagerRole.Standby);
             notices.ReportReady(token => StatusAsync(host.Daemon, token));
             await host.Daemon.Running.WaitAsync(cancellationToken);
             return ExitCode.Failure; // The daemon stops without being cancelled only after an error.

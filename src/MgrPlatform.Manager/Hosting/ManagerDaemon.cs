@@ -90,6 +90,9 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     /// <summary>Raised on any thread when a module of the current term changes state. Handlers must not block or throw.</summary>
     public event Action<ModuleStatus>? ModuleChanged;
 
+    /// <summary>Raised on any thread when the manager has stopped being active. Handlers must not block or throw.</summary>
+    public event Action? TermEnded;
+
     /// <summary>The modules of the current term; none on a standby.</summary>
     public IReadOnlyList<ModuleStatus> Modules => _term?.Host.Modules ?? [];
 
@@ -453,6 +456,14 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     private async Task EndAsync(Task beginning)
     {
         await beginning;
+        await StopTermAsync();
+        TermEnded?.Invoke();
+        await PrepareAsync();
+    }
+
+    /// <summary>A separate method, so that no local variable keeps the term in memory while the next one is prepared.</summary>
+    private async Task StopTermAsync()
+    {
         var term = _term!;
         term.Fence.End();
         term.Host.IsFailingOver = true;
@@ -463,6 +474,5 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         _standby.Dispose();
         _standby = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
         Post(new RoleInput.Stopped());
-        await PrepareAsync();
     }
 }
