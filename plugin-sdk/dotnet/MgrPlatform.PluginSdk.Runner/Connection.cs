@@ -143,7 +143,8 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
     }
 
     private void TakeCall(
-        long? id, string method, JsonElement message, Action<long, string, JsonElement> onRequest, Action<string, JsonElement> onNotification)
+        long? id, string method, JsonElement message,
+        Action<long, string, JsonElement> onRequest, Action<string, JsonElement> onNotification)
     {
         JsonElement parameters;
         try

@@ -54,8 +54,11 @@ internal readonly record struct Message(ReadOnlyMemory<byte> Line, int ValueStar
     }
 
     /// <summary>The same message with the path of a file in place of its value, such as <c>result_file</c> for <c>result</c>.</summary>
-    public ReadOnlyMemory<byte> ToFileLine(string path) => (byte[])
-        [.. Line.Span[..(ValueStart - "\":".Length)], .. "_file\":\""u8, .. JsonEncodedText.Encode(path).EncodedUtf8Bytes, (byte)'"', .. LineEnd];
+    public ReadOnlyMemory<byte> ToFileLine(string path)
+    {
+        var head = Line.Span[..(ValueStart - "\":".Length)];
+        return (byte[])[.. head, .. "_file\":\""u8, .. JsonEncodedText.Encode(path).EncodedUtf8Bytes, (byte)'"', .. LineEnd];
+    }
 
     private static Message Write(long? id, string? method, string member, JsonObject value)
     {
@@ -95,7 +98,7 @@ internal readonly record struct Message(ReadOnlyMemory<byte> Line, int ValueStar
             {
                 writer.WriteNullValue();
             }
-            else if (member is JsonValue scalar && scalar.TryGetValue(out object? boxed) && boxed is string { Length: > SegmentLength } text)
+            else if (member is JsonValue scalar && scalar.GetValue<object>() is string { Length: > SegmentLength } text)
             {
                 for (var start = 0; start < text.Length; start += SegmentLength)
                 {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.PluginSdk.Hosting;
 
 namespace MgrPlatform.PluginSdk.Runner;
 
@@ -33,12 +34,12 @@ internal static class MessageFiles
     {
         try
         {
-            return JsonDocument.Parse(File.ReadAllBytes(path)).RootElement;
+            return JsonFiles.Read(path);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or OutOfMemoryException)
         {
             throw new ModuleCallException(
-                -ErrorCode.InputOutput, $"the module cannot read a large message: {Hosting.Failures.Summarize(error)}");
+                -ErrorCode.InputOutput, $"the module cannot read a large message: {Failures.Summarize(error)}");
         }
     }
 }

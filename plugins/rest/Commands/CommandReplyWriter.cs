@@ -11,7 +11,7 @@ namespace MgrPlatform.Plugins.Rest.Commands;
 /// <summary>Writes the body for a command that has succeeded. It has the output twice: as text, and parsed if it is JSON.</summary>
 internal static class CommandReplyWriter
 {
-    /// <summary>A longer output is sent in pieces as the client reads it, because the body of <c>pg dump</c> can exceed a gigabyte.</summary>
+    /// <summary>A longer output is sent in pieces as the client reads it, because <c>pg dump</c> can have a gigabyte.</summary>
     private const int MaxWholeLength = 1 << 20;
 
     private const int PieceLength = 32 * 1024;

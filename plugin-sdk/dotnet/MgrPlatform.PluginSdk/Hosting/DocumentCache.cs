@@ -72,7 +72,7 @@ internal sealed class DocumentCache(IHostChannel channel, TimeProvider time)
         }
     }
 
-    public static async ValueTask<JsonElement?> ReadAsync(JsonElement reply, CancellationToken cancellationToken) =>
+    private static async ValueTask<JsonElement?> ReadAsync(JsonElement reply, CancellationToken cancellationToken) =>
         Replies.Text(reply, "path") is { } path
             ? await JsonFiles.ReadAsync(path, cancellationToken).ConfigureAwait(false)
             : Replies.Member(reply, "value");

@@ -20,17 +20,22 @@ internal static class JsonFiles
     public static async ValueTask<JsonElement> ReadAsync(string path, CancellationToken cancellationToken)
     {
         var text = await File.ReadAllBytesAsync(path, cancellationToken).ConfigureAwait(false);
+        return text.Length < IdleMemory.LargeBytes
+            ? Parse(text)
+            : await Task.Run(() => Parse(text), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="ReadAsync"/>
+    public static JsonElement Read(string path) => Parse(File.ReadAllBytes(path));
+
+    private static JsonElement Parse(byte[] text)
+    {
         if (text.Length < IdleMemory.LargeBytes)
         {
             return JsonDocument.Parse(text).RootElement;
         }
 
         IdleMemory.Watch(text);
-        return await Task.Run(() => ParseLarge(text), cancellationToken).ConfigureAwait(false);
-    }
-
-    private static JsonElement ParseLarge(byte[] text)
-    {
         lock (LargeParse)
         {
             try

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Modules.Runtimes.Rpc;
 
-/// <summary>Frees the memory of large messages after a burst of them, because a quiet manager's next full collection may be hours away.</summary>
+/// <summary>Frees the memory of a burst of large messages. A quiet manager's next full collection may be hours away.</summary>
 internal static class LargeGarbage
 {
     private const int MinBytes = 32 << 20;

@@ -373,7 +373,7 @@ public sealed class RpcConnection : IAsyncDisposable
     }
 
     /// <summary>Handles one request. The task never fails, and is cancelled with the connection.</summary>
-    /// <param name="finish">Frees the request's slot. That waits until the response is written, so a slow reader slows its own calls.</param>
+    /// <param name="finish">Frees the request's slot once the response is written, so a slow reader slows its own calls.</param>
     private async Task ReplyAsync(long id, string method, JsonElement parameters, Action finish)
     {
         try
