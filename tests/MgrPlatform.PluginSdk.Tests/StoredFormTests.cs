@@ -56,6 +56,49 @@ public sealed class StoredFormTests
         Assert.Throws<JsonException>(() => new StoredJson(JsonForm.Plain, JsonForm.Plain).Read<int>(json)).Message,
         StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("plain")]
+    [InlineData("attributes")]
+    public void An_assumed_level_stores_every_member_and_the_derived_type(string recorded)
+    {
+        var stored = new StoredJson(JsonForm.Plain, JsonForm.Find(recorded)!) { KeepsMembers = true };
+        var ticket = new Ticket("rbd") { Note = "approved" };
+        T? StoreAndRead<T>(object value) => stored.Read<T>(stored.Write(value)!.ToJsonString());
+
+        Assert.Equal(ticket, StoreAndRead<Ticket>(ticket));
+        Assert.Equal(ticket, StoreAndRead<Ticket[]>(new object[] { ticket })![0]);
+        Assert.Equal(new Robot("left"), StoreAndRead<Drive>(new Robot("left")));
+        Assert.Equal(7, StoreAndRead<Tally>(new Tally { Count = 7 })!.Count);
+    }
+
+    [Fact]
+    public void An_assumed_level_keeps_the_plain_form_where_that_is_complete() => Assert.Equal(
+        """{"time":2592000}""",
+        new StoredJson(JsonForm.Plain, JsonForm.Plain) { KeepsMembers = true }.Write(new Retention(Month))!.ToJsonString());
+
+    [Fact]
+    public void An_assumed_level_reads_a_member_that_was_stored_before_the_type_changed() => Assert.Equal(
+        "approved",
+        new StoredJson(JsonForm.Plain, JsonForm.Plain) { KeepsMembers = true }
+            .Read<Ticket>("""{"pool":"rbd","note":"approved","removed":1}""")!.Note);
+
+    public sealed record Ticket(string Pool)
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? Note { get; init; }
+    }
+
+    [JsonDerivedType(typeof(Robot), "robot")]
+    public record Drive;
+
+    public sealed record Robot(string Arm) : Drive;
+
+    public sealed class Tally
+    {
+        [JsonInclude]
+        internal int Count { get; set; }
+    }
+
     public sealed record Retention([property: JsonConverter(typeof(Milliseconds))] TimeSpan Time);
 
     public sealed class Policy

@@ -68,7 +68,8 @@ internal sealed class ManifestRules
     public static IEnumerable<string> FindLevelRules(ManifestRules? given, Assembly module)
     {
         var manifest = given ?? FindOwn(module);
-        return LevelChoice.RulesOf(LevelChoice.Of(manifest?._level, manifest?._requiredVersion, module.Location).Name);
+        var level = LevelChoice.Of(manifest?._level, manifest?._requiredVersion, module.Location);
+        return LevelChoice.RulesOf(level.Name).Union(LevelChoice.RulesFor(level.Name, level.IsAssumed));
     }
 
     /// <exception cref="ModuleCallException">The manifest does not allow the call.</exception>

@@ -63,6 +63,10 @@ internal sealed partial record PackageStep(JsonObject Command, byte[] Input, str
         {
             action = $"downgrade from {version} to";
         }
+        else if (package is not null && $"{preview["version"]}" == version)
+        {
+            action = "store the repacked";
+        }
 
         return new PackageStep(command, input, $"{action} {preview["version"]}", Review(wanted, preview, grants));
     }
@@ -80,6 +84,11 @@ internal sealed partial record PackageStep(JsonObject Command, byte[] Input, str
         if ((bool)preview["irreversible"]!)
         {
             notes.Add("warning: this migrates the stored data, which cannot be undone");
+        }
+
+        if (((string?)preview["level"]?["from"], (string?)preview["level"]?["to"]) is ({ } before, { } after) && before != after)
+        {
+            notes.Add($"note: the module's level changes from {before} to {after}");
         }
 
         return notes;

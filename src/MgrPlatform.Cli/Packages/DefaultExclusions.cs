@@ -5,10 +5,9 @@ namespace MgrPlatform.Cli.Packages;
 
 /// <summary>Decides which of the author's files stay out of a package although no pattern excludes them, and names them.</summary>
 /// <param name="allowedKeys">Paths in the package that may contain a key.</param>
-internal sealed class DefaultExclusions(ModuleLevel level, IgnoreFile ignored, IReadOnlyList<string> allowedKeys)
+internal sealed class DefaultExclusions(Plugin plugin, IgnoreFile ignored, IReadOnlyList<string> allowedKeys)
 {
     private readonly SortedSet<string> _leftOut = new(StringComparer.Ordinal);
-    private readonly List<LevelUse> _packedLeftovers = [];
 
     /// <param name="path">The entry's path in the package.</param>
     public bool Excludes(string path, FolderEntry entry)
@@ -18,9 +17,8 @@ internal sealed class DefaultExclusions(ModuleLevel level, IgnoreFile ignored, I
             return false;
         }
 
-        if (entry.IsLeftover && !level.Has(LevelRule.PackSkipsLeftovers) && CanPack(path, entry))
+        if (entry.IsLeftover && plugin.Manifest?.Level == "0.6" && CanPack(path, entry))
         {
-            _packedLeftovers.Add(new LevelUse(LevelRule.PackSkipsLeftovers, $"packing {path}"));
             return false;
         }
 
@@ -38,11 +36,6 @@ internal sealed class DefaultExclusions(ModuleLevel level, IgnoreFile ignored, I
         {
             yield return $"left out of the package: {string.Join(", ", _leftOut)}. "
                 + $"List them in {IgnoreFile.Name} to confirm this, or add '!NAME' there to pack a log or a backup";
-        }
-
-        if (LevelAdvice.FindConflict(level, _packedLeftovers) is { } conflict)
-        {
-            yield return conflict;
         }
     }
 

@@ -9,7 +9,7 @@ namespace MgrPlatform.Cli.Packages;
 /// <summary>Loads a new package on a temporary cluster, as <c>ceph module install</c> will. The module is not started.</summary>
 internal static class PackageLoadCheck
 {
-    /// <param name="level">The level of the source. The package no longer shows whether it was assumed.</param>
+    /// <param name="level">The level of the source, which can be later than the one that the package records.</param>
     /// <exception cref="CommandLineException">The package does not load.</exception>
     public static async Task RunAsync(
         string package, ModuleLevel level, DevOptions options, GivenOption[] given, CancellationToken cancellationToken)
@@ -35,12 +35,8 @@ internal static class PackageLoadCheck
                 var host = SinglePlugin.HostOf(cluster);
                 await GivenOption.ApplyAllAsync(given, host, plugin.Name, cancellationToken);
                 var result = await host.DescribeAsync(plugin.Name, cancellationToken);
-                result = level.Has(LevelRule.StrictChecks) ? result : result.ForLenientPack();
+                result = plugin.Level.Has(LevelRule.StrictChecks) ? result : result.ForLenientPack();
                 result = level.Has(LevelRule.LostCommands) ? result.WithLostCommandsAsErrors() : result;
-                if (LevelAdvice.FindConflict(level, result.Declarations.LevelUses) is { } conflict)
-                {
-                    result = result with { Notes = result.Notes.Add(conflict) };
-                }
 
                 // The manifest's notes were printed before the build.
                 RefuseErrors(plugin, result with { Notes = result.Notes.RemoveRange(inspected.Notes) });

@@ -35,14 +35,15 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
     {
         var manifest = FindManifest();
         var ignored = ReadIgnoreFile();
-        if (plugin.Language == PluginLanguage.DotNet && ProjectBuild.FindProject(plugin) is { } project)
+        var project = plugin.Language == PluginLanguage.DotNet ? ProjectBuild.FindProject(plugin) : null;
+        if (project is not null)
         {
             await PublishAsync(project, ignored, cancellationToken);
         }
         else
         {
             await RunBuildScriptAsync(cancellationToken);
-            var defaults = new DefaultExclusions(plugin.Level, ignored, AllowedKeys);
+            var defaults = new DefaultExclusions(plugin, ignored, AllowedKeys);
             _files.Add(plugin.Folder, "", (path, entry) => path is PythonLibraries.Folder or NodePackage.Modules
                 || ignored.Excludes(path, entry.IsDirectory) || defaults.Excludes(path, entry));
             await AddPythonLibrariesAsync(python, ignored, cancellationToken);
@@ -50,9 +51,15 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
             Warnings.AddRange(defaults.Warnings());
         }
 
-        var packed = Path.Combine(Scratch, "packed.json");
-        PackedManifest.Write(manifest, Packed.Level.OldestEquivalent(plugin.Language), packed);
-        _files.Sources[PluginManifest.FileName] = packed;
+        // An inferred level is not recorded, so that the package keeps the level of the code that it replaces.
+        if (plugin.Manifest?.Level is not null || plugin.IsPartOfCeph)
+        {
+            var packed = Path.Combine(Scratch, "packed.json");
+            PackedManifest.Write(manifest, plugin.Level.PackedField(plugin.Language, isNewBuild: project is not null), packed);
+            manifest = packed;
+        }
+
+        _files.Sources[PluginManifest.FileName] = manifest;
         return _files.Sources;
     }
 
@@ -130,7 +137,12 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         {
             KeepsProjectDefaults = !plugin.Level.Has(LevelRule.PublishedFiles),
         };
-        await BuildTools.RunMsBuildAsync(plugin, build.Prepare("dotnet", SdkDirectory.Of("dotnet")), cancellationToken);
+        var command = build.Prepare("dotnet", SdkDirectory.Of("dotnet"));
+
+        // The compiler writes paths into its output, so another checkout would give other bytes. PathMap escapes by doubling.
+        var folder = plugin.Folder.Replace(",", ",,", StringComparison.Ordinal).Replace("=", "==", StringComparison.Ordinal);
+        command.Environment.TryAdd("PathMap", $"{folder}=/{plugin.Name}");
+        await BuildTools.RunMsBuildAsync(plugin, command, cancellationToken);
         if (build.FindExcludedCode(ignored) is { } mistake)
         {
             throw Failure(mistake);
@@ -138,9 +150,6 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
 
         _files.Add(build.Output, "", (path, entry) => build.LeavesOut(ignored, path, entry.IsDirectory));
         Warnings.AddRange(build.FindUnshippedFiles(ignored) is { } warning ? [warning] : []);
-
-        var assembly = Path.Combine(build.Output, plugin.Manifest!.Assembly);
-        Packed = plugin with { Level = ModuleLevel.Of(plugin.Manifest, assembly, plugin.Folder) };
     }
 
     private async Task RunBuildScriptAsync(CancellationToken cancellationToken)

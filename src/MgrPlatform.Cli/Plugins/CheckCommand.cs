@@ -65,7 +65,7 @@ internal static class CheckCommand
                 cancellationToken);
         }
 
-        LoadReport.Print(plugin.Name, result);
+        LoadReport.Print(plugin.Name, result with { Notes = [.. result.Notes, .. LevelAdvice.FindMissing(plugin)] });
         foreach (var problem in problems)
         {
             await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: {problem}");

@@ -6,6 +6,7 @@ using MgrPlatform.Linux;
 using MgrPlatform.Logging;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Hosting;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using Microsoft.Extensions.Logging;
 
@@ -68,6 +69,7 @@ internal static class ModuleDevCommand
         Plugin plugin, DevOptions options, GivenOption[] given, LiveDevSession? live, CancellationToken cancellationToken)
     {
         SinglePlugin.Inspect(live is null ? plugin : PluginCatalog.Read(plugin.Folder, PluginOrigin.Explicit));
+        LoadReport.Print(plugin.Name, new LoadResult(Problem: null) { Notes = [.. LevelAdvice.FindMissing(plugin)] });
         var terminal = new DevTerminal(TimeProvider.System);
         using var stopping = cancellationToken.Register(() => terminal.Print("Stopping. Press Ctrl-C again to exit without waiting."));
         try

@@ -31,12 +31,6 @@ internal static class SdkCommand
             }
 
             parsed.InvocationConfiguration.Output.WriteLine($"{plugin.Folder}/.sdk has the {language} SDK {Product.Version}.");
-            if (SinglePlugin.Read(plugin.Folder).Level != plugin.Level)
-            {
-                parsed.InvocationConfiguration.Error.WriteLine(
-                    $"mgrp: {plugin.Name}: warning: the module's level was assumed from the SDK that has now been replaced. "
-                    + $"Add \"level\": \"{plugin.Level.Name}\" to plugin.json to keep its behavior");
-            }
         });
         return command;
     }

@@ -40,8 +40,7 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
 
             var value = argument is null ? CopyUndeclared(given) : Convert(argument, given);
 
-            // A daemon may treat a list that it cannot read as absent.
-            if (value is null && (Checks >= ArgumentChecks.Types || (given is not JsonValue && exceptions.NotNull.Contains(name))))
+            if (value is null && MustBeValid(name, argument, given))
             {
                 return Refuse(command, name, $"must be {Describe(argument, given)}", out error);
             }
@@ -62,6 +61,11 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
         error = $"the argument '{name}' of '{command["prefix"]}' {problem}";
         return null;
     }
+
+    private bool MustBeValid(string name, ArgumentDeclaration? argument, JsonNode given) =>
+        Checks >= ArgumentChecks.Types
+        || (argument?.Range is not null && Convert(argument with { Range = null }, given) is not null)
+        || (given is not JsonValue && exceptions.NotNull.Contains(name)); // A daemon may treat a list that it cannot read as absent.
 
     private bool IsHarmfullyEmpty(string name, JsonNode? given) => given switch
     {
@@ -85,8 +89,8 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
 
         // An unchecked value still gets its JSON type.
         return declared.Type is ArgumentType.Int or ArgumentType.Float or ArgumentType.Bool or ArgumentType.OsdName or ArgumentType.Pgid
-            ? declared with { Range = null }
-            : declared with { Type = ArgumentType.String, GoodCharacters = null };
+            ? declared with { Range = Checks >= ArgumentChecks.Ranges && !exceptions.Unchecked.Contains(name) ? declared.Range : null }
+            : declared with { Type = ArgumentType.String, GoodCharacters = null, Range = null };
     }
 
     /// <summary>Ceph refuses a command that contains an object, even in an argument that it does not use.</summary>

@@ -88,15 +88,19 @@ internal sealed class ModuleArguments(IModuleBackend backend, ModuleDirectory mo
             return ArgumentChecks.Presence;
         }
 
-        if (sender.Plugin.Level.Has(LevelRule.StrictCommandArguments))
+        if (sender.Level.Has(LevelRule.StrictCommandArguments))
         {
             // The clients of a gateway have no level, and rely on an empty list doing nothing.
             return ActionGate.IsGateway(sender) ? ArgumentChecks.Values : ArgumentChecks.All;
         }
 
         // This host checks its own commands when it runs them.
-        var isOfCeph = FindInHost(target, prefix) is null && CephCommandTable.Find(target, prefix) is not null;
-        return isOfCeph ? ArgumentChecks.Types : ArgumentChecks.Presence;
+        if (FindInHost(target, prefix) is not null)
+        {
+            return ArgumentChecks.Presence;
+        }
+
+        return CephCommandTable.Find(target, prefix) is null ? ArgumentChecks.Ranges : ArgumentChecks.Types;
     }
 
     /// <summary>A known read can do no harm, and a module that polls every OSD must not have to wait for each one twice.</summary>

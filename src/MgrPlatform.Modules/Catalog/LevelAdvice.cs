@@ -13,8 +13,14 @@ public static class LevelAdvice
     [
         LevelRule.StrictChecks, LevelRule.PackSkipsLeftovers, LevelRule.LinkedDataReloads, LevelRule.LibrariesFirst,
         LevelRule.JsonAttributes, LevelRule.ValidationAttributes, LevelRule.StrictCommandArguments,
-        LevelRule.RequestBinding, LevelRule.CheckedConventions, LevelRule.LostCommands,
+        LevelRule.RequestBinding, LevelRule.CheckedConventions, LevelRule.LostCommands, LevelRule.CompleteStoredValues,
     ];
+
+    /// <returns>A warning with the line to add, if the manifest names no level.</returns>
+    public static string[] FindMissing(Plugin plugin) => plugin.Manifest is { Level: null }
+        ? [$"{PluginManifest.FileName} names no level, so the module may get the behavior of an old release. Add \"{ModuleLevel.Field}\": "
+            + $"\"{ModuleLevel.Newest}\". If it was written for mgrp 0.6 or 0.7, name that level instead"]
+        : [];
 
     /// <summary>One line for each rule of a later level that would affect the module.</summary>
     /// <param name="loaded">The uses that were found by running it.</param>
@@ -39,7 +45,7 @@ public static class LevelAdvice
     {
         var released = LevelChoice.RulesOf(LevelChoice.LastWithoutField).Except([LevelRule.StrictChecks]);
         var conflicts = uses.Where(use => released.Contains(use.Rule)).ToList();
-        if (!level.IsAssumed || conflicts.Count == 0)
+        if (level is not { IsAssumed: true, Name: LevelChoice.First or LevelChoice.LastWithoutField } || conflicts.Count == 0)
         {
             return null;
         }
@@ -61,7 +67,8 @@ public static class LevelAdvice
     /// <summary>The first data file behind a link, if its changes do not reload the module.</summary>
     internal static LevelUse[] FindUnwatchedData(Plugin plugin)
     {
-        if (plugin.Manifest is null || plugin.Level.Has(LevelRule.LinkedDataReloads))
+        // The catalog watches the files, and knows no kept level.
+        if (plugin.Manifest is null || ModuleLevel.In(plugin.Folder, plugin.Manifest).Has(LevelRule.LinkedDataReloads))
         {
             return [];
         }

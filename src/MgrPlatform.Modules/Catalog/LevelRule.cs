@@ -21,6 +21,9 @@ public static class LevelRule
     /// <summary>All attributes of System.Text.Json apply, and a `DateOnly` is written as `2026-01-31`.</summary>
     public const string JsonAttributes = "json_attributes";
 
+    /// <summary>Storing a value keeps a member with a conditional `[JsonIgnore]` or `[JsonInclude]`, and its derived type.</summary>
+    public const string CompleteStoredValues = "complete_stored_values";
+
     /// <summary>Validation attributes apply to parameters and request bodies.</summary>
     public const string ValidationAttributes = "validation_attributes";
 

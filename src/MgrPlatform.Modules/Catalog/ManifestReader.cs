@@ -126,6 +126,7 @@ public static partial class ManifestReader
                 ServesStandby = standby == "serve",
                 Engine = engine,
                 Level = ModuleLevel.Read(root, _problems),
+                HasLevelField = root.TryGetProperty(ModuleLevel.Field, out _),
                 StoreVersion = Integer(root, "store_version", 1, int.MaxValue, 1, path: ""),
                 HasStoreVersion = root.TryGetProperty("store_version", out _),
                 KeepsPorts = Flag(root, "keep_ports", path: ""),

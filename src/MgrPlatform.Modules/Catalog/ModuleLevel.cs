@@ -18,34 +18,37 @@ public sealed record ModuleLevel(string Name, string Reason, bool IsAssumed)
     /// <summary>Ceph's own modules are written for ceph-mgr, where a module's file never hides a library.</summary>
     public static ModuleLevel OfCeph { get; } = new(LevelChoice.LastWithoutField, "part of Ceph", IsAssumed: false);
 
-    /// <summary>An assumption never fails a check, because the module may have been written before that check.</summary>
-    public IEnumerable<string> Rules => LevelChoice.RulesOf(Name).Where(rule => !IsAssumed || rule != LevelRule.StrictChecks);
-
-    /// <summary>
-    /// The manifest field that records it in a package. A manager that predates <see cref="Field"/> refuses that field, but ignores
-    /// <see cref="SchemaField"/>. It must refuse a package only if the level is later than its own.
-    /// </summary>
-    public (string Name, string Value) PackedField =>
-        Name is LevelChoice.First or LevelChoice.LastWithoutField ? (SchemaField, SchemaPrefix + Name) : (Field, Name);
+    public IEnumerable<string> Rules => LevelChoice.RulesFor(Name, IsAssumed);
 
     /// <param name="assembly">The path of a .NET module's assembly, which need not exist.</param>
-    /// <param name="folder">The plugin's folder, if it is a .NET module.</param>
-    public static ModuleLevel Of(PluginManifest? manifest, string? assembly = null, string? folder = null)
+    /// <param name="kept">The level of the code that this code replaces.</param>
+    public static ModuleLevel Of(PluginManifest? manifest, string? assembly = null, string? kept = null)
     {
-        var choice = LevelChoice.Of(manifest?.Level, manifest?.Requires.Mgrp?.ToString(), assembly, folder);
-        return new ModuleLevel(choice.Name, choice.Reason, choice.IsAssumed);
+        var choice = LevelChoice.Of(manifest?.Level, manifest?.Requires.Mgrp?.ToString(), assembly, kept);
+
+        // 'pack' of mgrp 0.8.0 also recorded a level that it had only assumed.
+        var isDoubtful = manifest is { Language: PluginLanguage.DotNet, Level: LevelChoice.First, HasLevelField: false };
+        return new ModuleLevel(choice.Name, choice.Reason, choice.IsAssumed || isDoubtful);
     }
+
+    internal static ModuleLevel In(string folder, PluginManifest manifest, string? kept = null) =>
+        Of(manifest, manifest.Language == PluginLanguage.DotNet ? Path.Combine(folder, manifest.Assembly) : null, kept);
 
     /// <param name="rule">A constant of <see cref="LevelRule"/>.</param>
     public bool Has(string rule) => Rules.Contains(rule);
 
-    /// <summary>The oldest level with the same rules for this language. A package of that level installs on more managers.</summary>
-    public ModuleLevel OldestEquivalent(PluginLanguage language)
+    /// <summary>
+    /// The manifest field that records it in a package, as the oldest level that has the same rules for this language. A manager that
+    /// predates <see cref="Field"/> refuses that field, but ignores <see cref="SchemaField"/>. It cannot load a new .NET build anyway.
+    /// </summary>
+    public (string Name, string Value) PackedField(PluginLanguage language, bool isNewBuild)
     {
         // Only the author's tools enforce LostCommands, so it needs no newer manager.
-        var rules = LevelTable.Rules.Where(
-            rule => rule.Name != LevelRule.LostCommands && Has(rule.Name) && AppliesTo(rule.Language, language));
-        return this with { Name = rules.Select(static rule => rule.Level).LastOrDefault(LevelChoice.First) };
+        var names = LevelChoice.RulesOf(Name).Except([LevelRule.LostCommands]);
+        var rules = LevelTable.Rules.Where(rule => names.Contains(rule.Name) && AppliesTo(rule.Language, language));
+        var level = rules.Select(static rule => rule.Level).LastOrDefault(LevelChoice.First);
+        var suitsOldManagers = !isNewBuild && level is LevelChoice.First or LevelChoice.LastWithoutField;
+        return suitsOldManagers ? (SchemaField, SchemaPrefix + level) : (Field, level);
     }
 
     /// <param name="ruleLanguage">Null for a rule of all languages.</param>

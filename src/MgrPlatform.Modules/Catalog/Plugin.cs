@@ -54,4 +54,11 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
     public string Version => Manifest?.Version ?? "";
 
     internal LibraryStamp Libraries { get; init; }
+
+    /// <summary>The level of the code that it replaces, if its manifest names none.</summary>
+    internal string? KeptLevel { get; private init; }
+
+    internal Plugin Keeping(string? level) => level is null || Manifest is not { Level: null }
+        ? this
+        : this with { KeptLevel = level, Level = ModuleLevel.In(Folder, Manifest, level) };
 }

@@ -137,9 +137,7 @@ public static class PluginCatalog
             return new Plugin(name, folder, null, $"{file}: name: '{manifest.Name}' must {rule}", stamp);
         }
 
-        var level = manifest.Language == PluginLanguage.DotNet
-            ? ModuleLevel.Of(manifest, Path.Combine(folder, manifest.Assembly), folder)
-            : ModuleLevel.Of(manifest);
+        var level = ModuleLevel.In(folder, manifest);
         stamp += level.Has(LevelRule.LinkedDataReloads) ? linkedData : 0;
         return new Plugin(name, folder, manifest, null, stamp) { ServesStandby = manifest.ServesStandby, Level = level };
     }

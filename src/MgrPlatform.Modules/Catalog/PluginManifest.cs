@@ -35,6 +35,9 @@ public sealed record PluginManifest(
     /// <summary>Null if the manifest names none. <see cref="Plugin.Level"/> is the level that applies.</summary>
     public string? Level { get; init; }
 
+    /// <summary>False if <see cref="Level"/> comes from the record that <c>pack</c> writes for older managers.</summary>
+    public bool HasLevelField { get; init; }
+
     /// <summary>The version of the stored data that this code reads and writes.</summary>
     public int StoreVersion { get; init; } = 1;
 

@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Dispatch;
 
 /// <summary>
 /// Keeps the <see cref="ManifestRecord"/> of each running Python module current. Others cannot load without a manifest.
-/// It also stores the <see cref="LevelRecord"/> of .NET modules.
+/// It also stores each <see cref="KeptLevel"/>, and the <see cref="LevelRecord"/> of .NET modules.
 /// </summary>
 internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modules, HostSignals signals) : IHostFeature
 {
@@ -21,6 +21,7 @@ internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modu
     {
         registry.Records.Add(ManifestRecord.Records);
         registry.Records.Add(LevelRecord.Records);
+        registry.Records.Add(KeptLevel.Records);
         registry.Records.Add(StoreVersionRecord.Records);
         registry.AddStep("manifests", Record);
         registry.BeforeDrain.Add(() => _writing);
@@ -39,6 +40,11 @@ internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modu
             if (LevelRecord.FindMissing(agent, env.Backend.Store) is { } level)
             {
                 writes.Add(WriteAsync(LevelRecord.Records, agent.Name, level));
+            }
+
+            if (KeptLevel.FindChange(agent, env.Backend.Store) is { } kept)
+            {
+                writes.Add(WriteAsync(KeptLevel.Records, agent.Name, kept));
             }
 
             if (agent.Current?.Plugin is not { Manifest.Language: PluginLanguage.Python } plugin

@@ -32,10 +32,34 @@ internal sealed partial class PackageChanges(
     /// <param name="sha256">A package in the cache.</param>
     public Plugin PluginOf(string module, string sha256) => PluginCatalog.Read(cache.FolderOf(sha256, module));
 
-    /// <summary>Loads the package once, without starting it, and checks that it has the code of the module's unfinished jobs.</summary>
-    public async Task<LoadResult> TryAsync(string module, string sha256, CancellationToken cancellationToken)
+    /// <summary>The package with the level that it was installed with.</summary>
+    public Plugin PluginOf(string module, StoredPackage package) => PluginOf(module, package.Sha256).Keeping(package.Level);
+
+    /// <summary>The level of the module's present code, or else of the code that last ran; null if there is none.</summary>
+    public string? FindLevel(string module, Installation? installed) =>
+        installed is not null && PluginOf(module, installed.Current) is { Problem: null } package
+            ? package.Level.Name
+            : installed?.Current.Level ?? KeptLevel.Find(module, modules.Find(module)?.Loaded, env.Backend.Store)
+                ?? (modules.Find(module)?.Plugin is { Problem: null } directory ? directory.Level.Name : null);
+
+    /// <summary>Whether a package has the same files and level as the installed one. Releases of mgrp record a level differently.</summary>
+    public bool IsRepack(PackageContents contents, string sha256, StoredPackage installed)
     {
-        var plugin = PluginOf(module, sha256);
+        if (contents.Version != installed.Version || !cache.Has(installed.Sha256, contents.Name))
+        {
+            return false;
+        }
+
+        var present = PluginOf(contents.Name, installed);
+        using var package = PackageReader.Open(cache.ArchiveOf(installed.Sha256));
+        return present.Problem is null && contents.HasSameCode(package.Contents)
+            && PackedManifest.AreAlike(present, PluginOf(contents.Name, sha256).Keeping(present.Level.Name));
+    }
+
+    /// <summary>Loads the package once, without starting it, and checks that it has the code of the module's unfinished jobs.</summary>
+    public async Task<LoadResult> TryAsync(Plugin plugin, CancellationToken cancellationToken)
+    {
+        var module = plugin.Name;
         await using var trial = agents.Create(module, plugin);
         var result = await LoadResult.LoadAsync(trial, commands, cancellationToken);
         if (result.Problem is { } problem)

@@ -67,7 +67,7 @@ internal sealed class PackageInstaller(
         {
             effect = "would be installed";
         }
-        else if (old.Current.Sha256 == sha256)
+        else if (old.Current.Version == contents.Version)
         {
             effect = "is installed already";
         }
@@ -80,14 +80,15 @@ internal sealed class PackageInstaller(
         var condition = old?.Current.Sha256 != sha256 && UnfinishedJobs.Of(env.Backend, contents.Name) is [_, ..] jobs
             ? $"; it needs the code for {UnfinishedJobs.Describe(jobs)}, which a dry run cannot check"
             : "";
-        var data = await StoreChange.ReadAsync(env.Backend, changes.PluginOf(contents.Name, sha256), cancellationToken);
+        var level = changes.FindLevel(contents.Name, old);
+        var data = await StoreChange.ReadAsync(env.Backend, changes.PluginOf(contents.Name, sha256).Keeping(level), cancellationToken);
         var replaced = old is null ? FindInPluginPaths(contents.Name) : changes.PluginOf(contents.Name, old.Current.Sha256);
         return new PackagePreview(
             review with { Refusal = review.Refusal ?? data.FindRefusal(order.IsForced) },
             $"{contents.Name} {contents.Version} {effect}{mode}{condition}",
             data,
-            replaced is { Problem: null } ? replaced : null,
-            HasData: env.Backend.Store.Below(StoreKey.PrefixOf(contents.Name)).Any());
+            level,
+            HasData: replaced is { Problem: null } || env.Backend.Store.Below(StoreKey.PrefixOf(contents.Name)).Any());
     }
 
     public async Task<PackageOutcome> RollBackAsync(
@@ -131,13 +132,17 @@ internal sealed class PackageInstaller(
 
             var review = reviewer.Review(records, module, previous.Sha256, old.Current);
             review.Enforce(isGranted);
-            plugin = changes.PluginOf(module, previous.Sha256);
+            plugin = changes.PluginOf(module, previous);
             (await StoreChange.ReadAsync(env.Backend, plugin, client.Token)).Enforce(isForced);
-            await changes.TryAsync(module, previous.Sha256, client.Token);
+            await changes.TryAsync(plugin, client.Token);
+            var note = PackagePreview.DescribeLevel(changes.FindLevel(module, old), plugin);
             client.ThrowIfGone();
             var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true);
             await changes.ChangeAsync(module, old, wanted, isForced, cancellationToken);
-            outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference);
+            outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference)
+            {
+                Note = note,
+            };
         }
 
         return await ConcludeAsync(outcome, plugin, isEnabled: false, cancellationToken);
@@ -210,7 +215,7 @@ internal sealed class PackageInstaller(
         $"the upgrade of {module} to {watched.Current.Version} is still being watched; "
             + $"try again later, or run 'ceph module rollback {module}'");
 
-    private static CommandException? RefuseReplacement(PackageOrder order, PackageContents contents, Installation? old)
+    private CommandException? RefuseReplacement(PackageOrder order, PackageContents contents, string sha256, Installation? old)
     {
         var module = contents.Name;
         if (old is null)
@@ -221,7 +226,7 @@ internal sealed class PackageInstaller(
         var installed = old.Current.Version;
         if (installed == contents.Version)
         {
-            return new CommandException(
+            return old.Watch is null && changes.IsRepack(contents, sha256, old.Current) ? null : new CommandException(
                 Errno.Exists, $"a different package of {module} {installed} is already installed; raise the version in its manifest");
         }
 
@@ -265,7 +270,7 @@ internal sealed class PackageInstaller(
         return outcome with
         {
             Warnings = [.. outcome.Warnings, .. StandbyProblems.Find(env, module)],
-            Note = changes.FindSourceNote(module),
+            Note = $"{outcome.Note}\n{changes.FindSourceNote(module)}".Trim(),
             Failure = data.IsPending && env.Backend.EnabledModules.Contains(module)
                 ? $"the migration of the stored data to version {data.To} has not finished; it runs again if the module restarts"
                 : null,
@@ -339,7 +344,7 @@ internal sealed class PackageInstaller(
         }
 
         var review = reviewer.Review(records, contents.Name, sha256, old?.Current);
-        return review with { Refusal = RefuseReplacement(order, contents, old) ?? review.Refusal };
+        return review with { Refusal = RefuseReplacement(order, contents, sha256, old) ?? review.Refusal };
     }
 
     private async Task<(PackageOutcome Outcome, Installation Installed)> InstallLockedAsync(
@@ -349,15 +354,17 @@ internal sealed class PackageInstaller(
         var records = await store.ReadAsync(client.Token);
         var signed = changes.Admit(records, sha256);
         var (module, old) = (contents.Name, records.Find(contents.Name));
-        var isSame = old?.Current.Sha256 == sha256;
+        var isSame = old?.Current.Version == contents.Version; // The review refuses other code of the same version.
         var review = Review(order, contents, sha256, records);
         review.Enforce(order.Grants);
-        (await StoreChange.ReadAsync(env.Backend, changes.PluginOf(module, sha256), client.Token)).Enforce(order.IsForced);
-        var loaded = await changes.TryAsync(module, sha256, client.Token);
+        var level = changes.FindLevel(module, old);
+        var plugin = changes.PluginOf(module, sha256).Keeping(level);
+        (await StoreChange.ReadAsync(env.Backend, plugin, client.Token)).Enforce(order.IsForced);
+        var loaded = await changes.TryAsync(plugin, client.Token);
         client.ThrowIfGone();
 
         // An identical package is stored again too, which restores lost chunks and updates a changed URL.
-        var package = new StoredPackage(contents.Version, sha256);
+        var package = new StoredPackage(contents.Version, sha256, Level: plugin.KeptLevel);
         package = new FileInfo(cache.ArchiveOf(sha256)).Length > PackageContents.MaxStoredBytes
             ? package with { Url = order.Url!.OriginalString }
             : await store.UploadAsync(package, await File.ReadAllBytesAsync(cache.ArchiveOf(sha256), cancellationToken), cancellationToken);
@@ -389,6 +396,7 @@ internal sealed class PackageInstaller(
         var outcome = new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference)
         {
             Errors = loaded.Errors,
+            Note = PackagePreview.DescribeLevel(level, plugin),
             Warnings = [.. loaded.Declarations.LostCommands.Except(loaded.Errors)],
         };
         return (outcome, wanted);

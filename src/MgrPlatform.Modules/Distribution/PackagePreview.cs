@@ -5,11 +5,15 @@ namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>What <c>--dry-run</c> prints.</summary>
 /// <param name="Effect">What the real command would do.</param>
-/// <param name="Replaced">The module's present code; null if there is none, or if it cannot be read.</param>
-/// <param name="HasData">The module has stored keys, which may be left from a package that was removed.</param>
-internal sealed record PackagePreview(PackageReview Review, string Effect, StoreChange Data, Plugin? Replaced, bool HasData)
+/// <param name="Level">The module's present level; null if it has none.</param>
+/// <param name="HasData">The module has code or stored keys. The keys may be left from a package that was removed.</param>
+internal sealed record PackagePreview(PackageReview Review, string Effect, StoreChange Data, string? Level, bool HasData)
 {
-    private bool IsIrreversible => Data.To > Data.From && (Replaced is not null || HasData);
+    private bool IsIrreversible => Data.To > Data.From && HasData;
+
+    /// <returns>An empty string if the level stays.</returns>
+    public static string DescribeLevel(string? before, Plugin next) =>
+        before is null || before == next.Level.Name ? "" : $"note: the module's level changes from {before} to {next.Level.Name}";
 
     public JsonObject ToJson()
     {
@@ -17,7 +21,7 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, Store
         json["needs_grant"] = Review.NeedsGrant;
         json["irreversible"] = IsIrreversible;
         json["store_version"] = new JsonObject { ["from"] = Data.From, ["to"] = Data.To };
-        json["level"] = new JsonObject { ["from"] = Replaced?.Level.Name, ["to"] = Data.Plugin.Level.Name };
+        json["level"] = new JsonObject { ["from"] = Level, ["to"] = Data.Plugin.Level.Name };
         return json;
     }
 
@@ -41,9 +45,9 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, Store
             yield return $"warning: {Data.Conflict}; --force does not convert the data";
         }
 
-        if (Replaced is not null && Replaced.Level.Name != Data.Plugin.Level.Name)
+        if (DescribeLevel(Level, Data.Plugin) is not "" and var note)
         {
-            yield return $"note: the module's level changes from {Replaced.Level.Name} to {Data.Plugin.Level.Name}";
+            yield return note;
         }
     }
 }

@@ -109,7 +109,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         ? AdaptHints($"memory_mib has changed since the module started; to apply it to the module's heap, run 'ceph module reload {Name}'")
         : null;
 
-    public void SetPlugin(Plugin? plugin) => Volatile.Write(ref _plugin, plugin is null ? null : RequireManifest(plugin));
+    public void SetPlugin(Plugin? plugin) => Volatile.Write(ref _plugin, plugin is null ? null : ApplyRecords(plugin));
 
     public void Post(ModuleInput input) => _inbox.Add(input);
 
@@ -205,7 +205,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     {
         if (Plugin is { } plugin && _env.Files.Exists(plugin))
         {
-            var current = RequireManifest(_env.Files.ReadAgain(plugin));
+            var current = ApplyRecords(_env.Files.ReadAgain(plugin));
             Interlocked.CompareExchange(ref _plugin, current, plugin); // Unless it has moved meanwhile.
         }
     }
@@ -213,5 +213,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private ModuleSituation SituationAt(ModuleStanding standing) =>
         ModuleSituation.Of(this, standing, _env.Backend.EnabledModules.Contains(Name), _loop.Route.Reason);
 
-    private Plugin RequireManifest(Plugin found) => ManifestRecord.RefuseIfMissing(found, Loaded?.Plugin, _env.Backend.Store);
+    private Plugin ApplyRecords(Plugin found) =>
+        KeptLevel.Apply(ManifestRecord.RefuseIfMissing(found, Loaded?.Plugin, _env.Backend.Store), Loaded, _env.Backend.Store);
 }

@@ -97,6 +97,7 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
 
         shared.Launcher.RequireLevelRecord(plugin);
         Runner = await runtime.StartAsync(start, cancellationToken);
+        Calls!.Level = start.Level;
         return await ConstructAsync(Runner, start, cancellationToken);
     }
 

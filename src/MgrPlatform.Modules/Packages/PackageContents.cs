@@ -40,6 +40,9 @@ public sealed partial record PackageContents(
         return contents;
     }
 
+    /// <summary>Whether the packages differ at most in their manifests.</summary>
+    internal bool HasSameCode(PackageContents other) => Files.Where(IsCode).SequenceEqual(other.Files.Where(IsCode));
+
     internal static bool IsName(string text) => !text.EndsWith('\n') && ManifestReader.NamePattern().IsMatch(text);
 
     internal static bool IsChecksum(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigitLower);
@@ -90,6 +93,8 @@ public sealed partial record PackageContents(
     }
 
     internal static string Quote(string text) => $"'{ModuleText.Printable(text)}'";
+
+    private static bool IsCode(PackageFile file) => file.Path != PluginManifest.FileName;
 
     private static bool IsInside(string path) =>
         path.Length <= MaxPathLength && !path.Any(char.IsControl)

@@ -1,12 +1,10 @@
-using System.Formats.Tar;
-using System.IO.Compression;
 using MgrPlatform.Cli.Packages;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Packages;
 
-/// <summary>What <c>pack</c>, <c>check</c> and <c>sdk</c> do with a module's level.</summary>
+/// <summary>What <c>pack</c> and <c>check</c> do with a module's level.</summary>
 public sealed class LevelTests : IDisposable
 {
     private const string Module = "from mgr_module import MgrModule, Option\nclass Module(MgrModule):\n    pass\n";
@@ -48,22 +46,18 @@ public sealed class LevelTests : IDisposable
     }
 
     [Fact]
-    public async Task Replacing_the_SDK_that_gave_the_level_prints_the_line_to_add()
+    public async Task Without_a_level_pack_names_the_backups_and_the_line_to_add_and_records_nothing()
     {
-        // Any assembly that refers to SDK 0.6 serves as the old copy.
-        var package = RepositoryFolder.File("tests/assets/releases/0.6.0/replay_cs-1.0.0.mgrp");
-        await using var archive = new GZipStream(File.OpenRead(package), CompressionMode.Decompress);
-        await TarFile.ExtractToDirectoryAsync(archive, _plugin.Parent, overwriteFiles: false, TestContext.Current.CancellationToken);
-        var assembly = Directory.GetFiles(_plugin.Parent, "replay_cs.dll", SearchOption.AllDirectories).Single();
-        _plugin.Link(".sdk/testing/MgrPlatform.PluginSdk.Testing.dll", assembly);
-        _plugin.Write("plugin.json", """{"name": "hello", "language": "dotnet"}""");
-        _plugin.Write("hello.csproj");
+        _plugin.Write("settings.json.bak");
+        _plugin.Write("debug.log");
 
-        var first = await ToolRun.RunMgrpAsync(_plugin.Parent, "module", "sdk", "hello");
-        var second = await ToolRun.RunMgrpAsync(_plugin.Parent, "module", "sdk", "hello");
+        var run = await _plugin.PackAsync("--no-check");
+        var (folder, files) = await _plugin.CollectAsync();
 
-        Assert.Contains("Add \"level\": \"0.6\" to plugin.json", first.Error, StringComparison.Ordinal);
-        Assert.Equal((0, 0, ""), (first.ExitCode, second.ExitCode, second.Error));
+        Assert.Contains("left out of the package: debug.log, settings.json.bak. ", run.Error, StringComparison.Ordinal);
+        Assert.Contains("Add \"level\": \"0.8\"", run.Error, StringComparison.Ordinal);
+        Assert.Equal(["plugin.json"], files);
+        Assert.Equal(File.ReadAllText($"{_plugin.Path}/plugin.json"), File.ReadAllText($"{folder}/plugin.json"));
     }
 
     [Fact]
@@ -76,6 +70,7 @@ public sealed class LevelTests : IDisposable
 
         Assert.Contains(
             "  level    0.7 (requires mgrp >=0.7); \"level\": \"0.8\" would change nothing", run.Output, StringComparison.Ordinal);
+        Assert.Contains("names no level", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -29,11 +29,12 @@ public sealed class ModuleLevelTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.6", PluginLanguage.Python, "0.6")]
-    [InlineData("0.8", PluginLanguage.JavaScript, "0.7")]
-    [InlineData("0.8", PluginLanguage.DotNet, "0.8")]
-    public void A_package_needs_no_later_level_than_its_rules_do(string level, PluginLanguage language, string packed) =>
-        Assert.Equal(packed, new ModuleLevel(level, "", IsAssumed: false).OldestEquivalent(language).Name);
+    [InlineData("0.6", PluginLanguage.Python, "$schema", "urn:mgrp:level:0.6")]
+    [InlineData("0.8", PluginLanguage.JavaScript, "$schema", "urn:mgrp:level:0.7")]
+    [InlineData("0.6", PluginLanguage.DotNet, "level", "0.6")]
+    [InlineData("0.8", PluginLanguage.DotNet, "level", "0.8")]
+    public void A_package_needs_no_later_level_than_its_rules_do(string level, PluginLanguage language, string field, string value) =>
+        Assert.Equal((field, value), new ModuleLevel(level, "", false).PackedField(language, language == PluginLanguage.DotNet));
 
     [Theory]
     [InlineData("0.7", ", with the quotes")]
@@ -65,17 +66,34 @@ public sealed class ModuleLevelTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.6", "0.6", Converter)]
-    [InlineData("0.7", "0.7", "System.DateOnly")]
-    [InlineData("0.8", "0.6", "System.DateOnly")]
-    public void The_copy_of_the_SDK_in_a_source_folder_gives_an_assumed_level(string sdk, string expected, string type)
+    [InlineData("", "0.8", "0.6", "0.6", Range)]
+    [InlineData("", "0.8", "0.7", "0.7", Converter, "System.Text.Json.JsonSerializer")]
+    [InlineData("", "0.8", "0.8", "0.8")]
+    [InlineData("", "0.8", "99.0", "0.6")]
+    [InlineData("", "0.6", "0.8", "0.6")]
+    [InlineData(""" "level": "0.7" """, "0.8", "0.6", "0.7")]
+    [InlineData(""" "requires": {"mgrp": ">=0.7"} """, "0.8", "0.6", "0.7")]
+    [InlineData(""" "requires": {"mgrp": ">=0.7"} """, "0.8", "0.8", "0.8")]
+    public void A_kept_level_outranks_the_code_but_not_the_manifest_or_an_old_SDK(
+        string fields, string sdk, string kept, string expected, params string[] types)
     {
-        File.WriteAllBytes(_folder.Write("a/a.dll", ""), BuildAssembly("0.8", [type]));
-        File.WriteAllBytes(_folder.Write("a/.sdk/testing/MgrPlatform.PluginSdk.Testing.dll", ""), BuildAssembly(sdk, []));
+        File.WriteAllBytes(_folder.Write("a/a.dll", ""), BuildAssembly(sdk, types));
 
-        var level = Read("").Level;
+        Assert.Equal(expected, Read(fields).Keeping(kept).Level.Name);
+    }
 
-        Assert.Equal((expected, true), (level.Name, level.IsAssumed));
+    [Theory]
+    [InlineData("", "0.8", true)]
+    [InlineData(""" "$schema": "urn:mgrp:level:0.6" """, "0.8", true)]
+    [InlineData(""" "level": "0.6" """, "0.8", false)]
+    [InlineData("", "0.6", false)]
+    public void Stored_values_are_complete_unless_the_first_level_is_certain(string fields, string sdk, bool areComplete)
+    {
+        File.WriteAllBytes(_folder.Write("a/a.dll", ""), BuildAssembly(sdk, []));
+
+        var level = Read(fields).Level;
+
+        Assert.Equal(("0.6", areComplete), (level.Name, level.Has(LevelRule.CompleteStoredValues)));
     }
 
     [Fact]

@@ -20,15 +20,14 @@ internal sealed class AssemblyFacts
         UsesInjection = reader.TypeDefinitions.Select(reader.GetTypeDefinition).Any(type => IsInjectedModule(reader, type));
 
         var json = types.Where(IsJsonAttribute).Select(Shorten).Order(StringComparer.Ordinal).ToList();
-        ValidationUses = [.. types.Where(IsValidation).Select(Shorten).Order(StringComparer.Ordinal)];
-        var appliesItself = (json.Count > 0 && types.Any(IsSerializer)) || types.Contains(Validation + "Validator");
-        LeavesAttributesToSdk = json.Count + ValidationUses.Count > 0 && !appliesItself;
-
         if (reader.CustomAttributes.Select(reader.GetCustomAttribute).Any(attribute => IsConditionalIgnore(reader, attribute)))
         {
             json.Add("[JsonIgnore] with a condition");
         }
 
+        ValidationUses = [.. types.Where(IsValidation).Select(Shorten).Order(StringComparer.Ordinal)];
+        var appliesItself = (json.Count > 0 && types.Any(IsSerializer)) || types.Contains(Validation + "Validator");
+        LeavesAttributesToSdk = json.Count + ValidationUses.Count > 0 && !appliesItself;
         JsonUses = types.Contains("System.DateOnly") ? [.. json, "DateOnly"] : json;
     }
 

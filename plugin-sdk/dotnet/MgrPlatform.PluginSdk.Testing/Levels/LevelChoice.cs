@@ -8,15 +8,20 @@ internal sealed partial record LevelChoice(string Name, string Reason, bool IsAs
 {
     public const string Field = "level";
 
-    // The levels that were released before the field existed. A module without the field never gets a later one.
+    // The levels that were released before the field existed. A later one is never inferred.
     public const string First = "0.6";
     public const string LastWithoutField = "0.7";
+
+    /// <summary>An assumption never causes harm. It also fails no check, because the module may be older than that check.</summary>
+    public static IEnumerable<string> RulesFor(string level, bool isAssumed) => isAssumed
+        ? RulesOf(level).Union(["pack_skips_leftovers", "complete_stored_values"]).Except(["strict_checks"])
+        : RulesOf(level);
 
     /// <param name="declared">The manifest's level, which is one of the table.</param>
     /// <param name="required">The manifest's <c>requires.mgrp</c>.</param>
     /// <param name="assembly">The path of a .NET module's assembly.</param>
-    /// <param name="folder">The plugin's folder, if it is a .NET module.</param>
-    public static LevelChoice Of(string? declared, string? required, string? assembly, string? folder = null)
+    /// <param name="kept">The level of the code that this code replaces. It outranks whatever an edit of the code can change.</param>
+    public static LevelChoice Of(string? declared, string? required, string? assembly, string? kept = null)
     {
         if (declared is not null)
         {
@@ -32,19 +37,18 @@ internal sealed partial record LevelChoice(string Name, string Reason, bool IsAs
             return new(sdk == last ? LastWithoutField : First, $"built with SDK {sdk}");
         }
 
-        if (LowerBound().Matches(required ?? "").Any(ExcludesFirst))
+        if (ExcludesFirst().IsMatch(required ?? "") && kept is null or First or LastWithoutField)
         {
             return new(LastWithoutField, $"requires mgrp {required}");
         }
 
-        return facts switch
+        LevelChoice inferred = facts switch
         {
             { UsesInjection: true } => new(LastWithoutField, "uses dependency injection"),
-            _ when FindSdkCopy(folder) is { } copy && copy <= last =>
-                new(copy == last ? LastWithoutField : First, $"has SDK {copy} in .sdk", IsAssumed: true),
             { LeavesAttributesToSdk: true } => new(LastWithoutField, "has attributes that it does not apply itself", IsAssumed: true),
             _ => new(First, "the default", IsAssumed: true),
         };
+        return kept != inferred.Name && LevelTable.Levels.Contains(kept) ? new(kept!, "kept from earlier code", IsAssumed: true) : inferred;
     }
 
     /// <summary>The names of the rules of a level and of all lower ones.</summary>
@@ -69,16 +73,6 @@ internal sealed partial record LevelChoice(string Name, string Reason, bool IsAs
         return isLater ? $"; either \"{given}\" needs a newer mgrp, or that release added no level" : "";
     }
 
-    /// <summary>The SDK that the author's editor and tests use. It is weak evidence, because a fresh checkout lacks it.</summary>
-    private static Version? FindSdkCopy(string? folder) =>
-        folder is null ? null : AssemblyFacts.Read(Path.Combine(folder, ".sdk/testing/MgrPlatform.PluginSdk.Testing.dll"))?.Sdk;
-
-    private static bool ExcludesFirst(Match bound)
-    {
-        var version = Version.Parse(bound.Groups["version"].Value);
-        return version >= Version.Parse(bound.Groups["sign"].Value == ">" ? First : LastWithoutField);
-    }
-
-    [GeneratedRegex(@"(^|[0-9][ ,]+) *(?<sign>>=|>|==|=|) *(?=(?<version>[0-9]{1,9}\.[0-9]{1,9}))", RegexOptions.ExplicitCapture)]
-    private static partial Regex LowerBound();
+    [GeneratedRegex(LevelTable.ExcludesFirst)]
+    private static partial Regex ExcludesFirst();
 }

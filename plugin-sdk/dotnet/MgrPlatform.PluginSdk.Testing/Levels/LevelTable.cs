@@ -3,6 +3,8 @@ namespace MgrPlatform.PluginSdk.Testing.Levels;
 
 internal static class LevelTable
 {
+    public const string ExcludesFirst = @"(^|[0-9][ ,]+) *(> *0\.6|(>=?|==?)? *(0\.([7-9]|[1-9][0-9])|[1-9][0-9]*\.[0-9]))";
+
     public static readonly string[] Levels = ["0.6", "0.7", "0.8"];
 
     public static readonly (string Name, string Level, string? Language, string Change)[] Rules =
@@ -19,6 +21,8 @@ internal static class LevelTable
             "If a file is also imported with a dot, 'import NAME' means the library of that name."),
         ("json_attributes", "0.7", "dotnet",
             "All attributes of System.Text.Json apply, and a 'DateOnly' is written as '2026-01-31'."),
+        ("complete_stored_values", "0.7", "dotnet",
+            "Storing a value keeps a member with a conditional '[JsonIgnore]' or '[JsonInclude]', and its derived type."),
         ("validation_attributes", "0.7", "dotnet",
             "Validation attributes apply to parameters and request bodies."),
         ("lost_commands", "0.8", null,

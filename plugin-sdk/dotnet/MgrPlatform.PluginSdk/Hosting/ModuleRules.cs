@@ -20,7 +20,10 @@ internal sealed class ModuleRules
         BindsRequests = rules.Contains("request_binding");
         HasConventions = rules.Contains(CheckedConventions);
         Json = rules.Contains("json_attributes") ? JsonForm.Attributes : JsonForm.Plain;
-        Stored = new StoredJson(Json, JsonForm.Find(Replies.Text(initialize, "stored_json")) ?? Json);
+        Stored = new StoredJson(Json, JsonForm.Find(Replies.Text(initialize, "stored_json")) ?? Json)
+        {
+            KeepsMembers = rules.Contains("complete_stored_values"),
+        };
     }
 
     public bool HasStrictChecks { get; }

@@ -2,22 +2,9 @@
 
 from __future__ import annotations
 
+EXCLUDES_FIRST = r"(^|[0-9][ ,]+) *(> *0\.6|(>=?|==?)? *(0\.([7-9]|[1-9][0-9])|[1-9][0-9]*\.[0-9]))"
 RULES: dict[str, list[str]] = {
-    "0.6": [
-    ],
-    "0.7": [
-        "strict_command_arguments",
-        "strict_checks",
-        "pack_skips_leftovers",
-        "linked_data_reloads",
-        "libraries_first",
-    ],
-    "0.8": [
-        "strict_command_arguments",
-        "strict_checks",
-        "pack_skips_leftovers",
-        "linked_data_reloads",
-        "libraries_first",
-        "lost_commands",
-    ],
+    "0.6": [],
+    "0.7": ["libraries_first"],
+    "0.8": ["libraries_first"],
 }

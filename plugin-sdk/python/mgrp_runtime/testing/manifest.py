@@ -9,7 +9,7 @@ import re
 from typing import Any, Mapping
 
 from ..errors import HostError
-from .levels import RULES
+from .levels import EXCLUDES_FIRST, RULES
 
 _STRING = r'("(?:[^"\\]|\\.)*")'
 _CAPABILITIES = ("documents", "commands", "store", "remote", "options", "health", "progress", "cluster_log", "rados", "call_routes")
@@ -87,16 +87,14 @@ class Manifest:
 
 
 def level_rules(folder: str) -> list[str]:
-    """The rules of a plugin's level, which is chosen as in the host's LevelChoice."""
+    """The Python rules of a plugin's level, as a cluster that has not run it before applies them."""
     path = os.path.join(folder, "plugin.json")
     try:
         fields = _read(path)
     except (OSError, ValueError):
         fields = {}  # Only a strict test needs a valid manifest.
     required = (fields.get("requires") or {}).get("mgrp", "")
-    bounds = re.findall(r"(?:^|\d[ ,]+) *(>=|>|==|=|) *(?=(\d+)\.(\d+))", required)
-    is_later = any((int(major), int(minor)) >= ((0, 6) if sign == ">" else (0, 7)) for sign, major, minor in bounds)
-    level = fields.get("level", "0.7" if is_later else "0.6")
+    level = fields.get("level", "0.7" if re.search(EXCLUDES_FIRST, required) else "0.6")
     if level not in list(RULES):
         raise ValueError("%s: level must be one of the strings %s" % (path, ", ".join(RULES)))
     return RULES[level]

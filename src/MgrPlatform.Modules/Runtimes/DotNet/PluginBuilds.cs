@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.PluginSdk.Testing.Levels;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.DotNet;
@@ -27,7 +28,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
 
         // A package's files never change.
         var assembly = isPackage ? Path.Combine(plugin.Folder, AssemblyOf(plugin)) : await CopyAsync(start, onCompiling, cancellationToken);
-        start.Level = ModuleLevel.Of(plugin.Manifest, assembly, plugin.Folder);
+        start.Level = ModuleLevel.Of(plugin.Manifest, assembly, plugin.KeptLevel);
         start.LevelUses.AddRange(LevelAdvice.FindInAssembly(assembly));
         start.Add(AssemblyReview.Of(assembly, start.Level, plugin.Manifest));
         if (FrameworkUpgrades.FindConflict(plugin, assembly) is { } conflict)
@@ -100,7 +101,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         {
             if (project is null)
             {
-                PluginCopy.Make(plugin.Folder, target, start.Confinement, withLeftovers: !plugin.Level.Has(LevelRule.PackSkipsLeftovers));
+                PluginCopy.Make(plugin.Folder, target, start.Confinement, withLeftovers: plugin.Level.Name == LevelChoice.First);
             }
             else
             {

@@ -16,9 +16,10 @@ internal static class PlainJson
 {
     private const int MaxDepth = 64;
 
-    public static JsonNode? From(object? value) => From(value, 0);
+    /// <remarks><paramref name="onObject"/> gets the type of each object in the value.</remarks>
+    public static JsonNode? From(object? value, Action<Type>? onObject = null) => From(value, 0, onObject);
 
-    private static JsonNode? From(object? value, int depth)
+    private static JsonNode? From(object? value, int depth, Action<Type>? onObject)
     {
         if (depth > MaxDepth)
         {
@@ -33,31 +34,31 @@ internal static class PlainJson
             JsonElement { ValueKind: JsonValueKind.Object } element => JsonObject.Create(element),
             JsonElement { ValueKind: JsonValueKind.Array } element => JsonArray.Create(element),
             JsonElement element => JsonValue.Create(element),
-            JsonDocument document => From(document.RootElement, depth),
+            JsonDocument document => From(document.RootElement, depth, onObject),
             char or Version or DateOnly => JsonValue.Create(Convert.ToString(value, CultureInfo.InvariantCulture)),
             byte or sbyte or short or ushort => JsonValue.Create(Convert.ToInt32(value, CultureInfo.InvariantCulture)),
             decimal number => JsonValue.Create(number),
             _ when ScalarJson.From(value) is { } scalar => scalar,
             byte[] bytes => JsonValue.Create(Convert.ToBase64String(bytes)),
             ResultTable table => ResultTable.ToObjects(table.ToJson()),
-            IDictionary map => FromMap(map, depth),
-            IEnumerable list => FromList(list, depth),
-            _ => FromObject(value, depth),
+            IDictionary map => FromMap(map, depth, onObject),
+            IEnumerable list => FromList(list, depth, onObject),
+            _ => FromObject(value, depth, onObject),
         };
     }
 
-    private static JsonObject FromMap(IDictionary map, int depth)
+    private static JsonObject FromMap(IDictionary map, int depth, Action<Type>? onObject)
     {
         var result = new JsonObject();
         foreach (DictionaryEntry pair in map)
         {
-            result[Key(pair.Key)] = From(pair.Value, depth + 1);
+            result[Key(pair.Key)] = From(pair.Value, depth + 1, onObject);
         }
 
         return result;
     }
 
-    private static JsonNode FromList(IEnumerable list, int depth)
+    private static JsonNode FromList(IEnumerable list, int depth, Action<Type>? onObject)
     {
         // A read-only dictionary is a list of pairs too, and means a map.
         var pairType = list.GetType().GetInterfaces()
@@ -69,7 +70,7 @@ internal static class PlainJson
             var items = new JsonArray();
             foreach (var item in list)
             {
-                items.Add(From(item, depth + 1));
+                items.Add(From(item, depth + 1, onObject));
             }
 
             return items;
@@ -80,14 +81,15 @@ internal static class PlainJson
         var map = new JsonObject();
         foreach (var pair in list)
         {
-            map[Key(key.GetValue(pair))] = From(value.GetValue(pair), depth + 1);
+            map[Key(key.GetValue(pair))] = From(value.GetValue(pair), depth + 1, onObject);
         }
 
         return map;
     }
 
-    private static JsonObject FromObject(object value, int depth)
+    private static JsonObject FromObject(object value, int depth, Action<Type>? onObject)
     {
+        onObject?.Invoke(value.GetType());
         var result = new JsonObject();
         foreach (var property in value.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance))
         {
@@ -97,7 +99,7 @@ internal static class PlainJson
                 continue;
             }
 
-            result[InheritedAttributes.NameOf(property)] = From(property.GetValue(value), depth + 1);
+            result[InheritedAttributes.NameOf(property)] = From(property.GetValue(value), depth + 1, onObject);
         }
 
         // A value tuple has fields instead of properties, and would be stored as an empty object.
@@ -105,7 +107,7 @@ internal static class PlainJson
         {
             foreach (var field in value.GetType().GetFields(BindingFlags.Public | BindingFlags.Instance))
             {
-                result[SnakeCase.Of(field.Name)] = From(field.GetValue(value), depth + 1);
+                result[SnakeCase.Of(field.Name)] = From(field.GetValue(value), depth + 1, onObject);
             }
         }
 

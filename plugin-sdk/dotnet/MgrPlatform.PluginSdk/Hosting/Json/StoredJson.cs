@@ -15,12 +15,16 @@ internal sealed class StoredJson(JsonForm current, JsonForm recorded)
     private const string MarkerPrefix = "mgrp:json:";
     private const string Marker = MarkerPrefix + "1";
 
+    /// <summary>A value that the plain form would not store completely is written in the other form.</summary>
+    public bool KeepsMembers { get; init; }
+
     public JsonNode? Write(object? value)
     {
-        var json = current.Write(value);
-        var needsMarker = current != recorded && value is not null
-            && StoredType.Of(value.GetType()) is { DependsOnForm: true } or { HasUntypedParts: true };
-        return needsMarker ? new JsonArray(Marker, current.Name, json) : json;
+        var type = value is null ? null : StoredType.Of(value.GetType());
+        var form = KeepsMembers && current == JsonForm.Plain && IsIncompleteIfPlain(value, type) ? JsonForm.Attributes : current;
+        var json = form.Write(value);
+        var needsMarker = form != recorded && type is { DependsOnForm: true } or { HasUntypedParts: true };
+        return needsMarker ? new JsonArray(Marker, form.Name, json) : json;
     }
 
     /// <inheritdoc cref="JsonForm.Read"/>
@@ -38,6 +42,24 @@ internal sealed class StoredJson(JsonForm current, JsonForm recorded)
         return type.DependsOnForm ? ReadUnmarked<T>(json, type) : current.Read<T>(json);
     }
 
+    private static bool IsIncompleteIfPlain(object? value, StoredType? type)
+    {
+        var isIncomplete = type is { IsIncompleteIfPlain: true };
+        if (!isIncomplete && type is { HasUntypedParts: true })
+        {
+            PlainJson.From(value, onObject: part => isIncomplete |= StoredType.Of(part).IsIncompleteIfPlain);
+        }
+
+        return isIncomplete;
+    }
+
+    private static IEnumerable<string> NamesIn(JsonNode? json) => json switch
+    {
+        JsonArray items => items.SelectMany(NamesIn),
+        JsonObject members => members.SelectMany(static member => NamesIn(member.Value).Append(member.Key)),
+        _ => [],
+    };
+
     /// <returns>Null if the text cannot be read in this form.</returns>
     private static Reading<T>? TryRead<T>(JsonForm form, string json)
     {
@@ -46,7 +68,9 @@ internal sealed class StoredJson(JsonForm current, JsonForm recorded)
         {
             reading = new Reading<T>(form.Read<T>(json), IsExact: false);
             var written = ResultText.Format(form.Write(reading.Value), "json");
-            return reading with { IsExact = JsonElement.DeepEquals(JsonElement.Parse(written), JsonElement.Parse(json)) };
+            return JsonElement.DeepEquals(JsonElement.Parse(written), JsonElement.Parse(json))
+                ? reading with { IsExact = true, Dropped = 0 }
+                : reading with { Dropped = NamesIn(JsonNode.Parse(json)).Except(NamesIn(JsonNode.Parse(written))).Count() };
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -68,7 +92,8 @@ internal sealed class StoredJson(JsonForm current, JsonForm recorded)
         }
 
         var other = TryRead<T>(recorded == JsonForm.Plain ? JsonForm.Attributes : JsonForm.Plain, json);
-        if ((other is { IsExact: true } ? other : expected) is { } reading)
+        var keepsMore = KeepsMembers && recorded == JsonForm.Plain && !looksPlain && other?.Dropped < expected?.Dropped;
+        if ((other is { IsExact: true } || keepsMore ? other : expected) is { } reading)
         {
             return reading.Value;
         }
@@ -83,5 +108,6 @@ internal sealed class StoredJson(JsonForm current, JsonForm recorded)
     }
 
     /// <summary>A reading is exact if writing its value in the same form gives the stored JSON again.</summary>
-    private sealed record Reading<T>(T? Value, bool IsExact);
+    /// <remarks><c>Dropped</c> counts the stored names that are missing from that JSON.</remarks>
+    private sealed record Reading<T>(T? Value, bool IsExact, int Dropped = int.MaxValue);
 }

@@ -33,6 +33,9 @@ internal sealed class StoredType
 
     public bool DependsOnForm { get; private set; }
 
+    /// <summary>The plain form drops a member or the derived type, or cannot see what a converter would write.</summary>
+    public bool IsIncompleteIfPlain { get; private set; }
+
     /// <summary>A member or an item is an <c>object</c>, whose attributes are not known.</summary>
     public bool HasUntypedParts { get; }
 
@@ -50,6 +53,14 @@ internal sealed class StoredType
     private static bool IsIgnoredByPlainForm(JsonAttribute attribute) =>
         attribute is not (JsonPropertyNameAttribute or JsonIgnoreAttribute { Condition: JsonIgnoreCondition.Always });
 
+    private static bool NeedsAttributes(MemberInfo member, JsonAttribute attribute) => attribute is JsonConverterAttribute
+        ? !IsSimple((member as PropertyInfo)?.PropertyType ?? member as Type ?? typeof(int))
+        : attribute is JsonIgnoreAttribute { Condition: not JsonIgnoreCondition.Always } or JsonIncludeAttribute
+            or JsonDerivedTypeAttribute;
+
+    private static bool IsSimple(Type type) =>
+        type.IsEnum || (type.IsValueType && FrameworkTypes.IsIn(type, "System")) || type == typeof(string);
+
     /// <returns>The types that it consists of.</returns>
     private List<Type> Inspect(Type type)
     {
@@ -62,6 +73,7 @@ internal sealed class StoredType
         foreach (var member in type.GetMembers(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance).Append(type))
         {
             DependsOnForm |= member.GetCustomAttributes<JsonAttribute>().Any(IsIgnoredByPlainForm);
+            IsIncompleteIfPlain |= member.GetCustomAttributes<JsonAttribute>().Any(attribute => NeedsAttributes(member, attribute));
             if (member is PropertyInfo { GetMethod.IsPublic: true } property && !InheritedAttributes.IsIgnored(property))
             {
                 parts.Add(property.PropertyType);

@@ -1,0 +1,36 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using MgrPlatform.Modules.Catalog;
+
+namespace MgrPlatform.Modules.Packages;
+
+/// <summary>The manifest of a package: the author's, with a record of the level that it names.</summary>
+public static class PackedManifest
+{
+    public static void Write(string source, (string Name, string Value) level, string target)
+    {
+        using var file = File.Create(target);
+        var readable = new JsonWriterOptions { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+        using var writer = new Utf8JsonWriter(file, readable);
+        writer.WriteStartObject();
+        writer.WriteString(level.Name, level.Value);
+        ReadOtherFields(source).ForEach(field => field.WriteTo(writer));
+        writer.WriteEndObject();
+    }
+
+    /// <summary>Whether two unpacked manifests differ only in their layout and in the record of the level.</summary>
+    internal static bool AreAlike(Plugin one, Plugin other)
+    {
+        var first = ReadOtherFields(Path.Combine(one.Folder, PluginManifest.FileName));
+        var second = ReadOtherFields(Path.Combine(other.Folder, PluginManifest.FileName));
+        return one.Level.Name == other.Level.Name && first.Count == second.Count
+            && first.Zip(second, static (a, b) => a.Name == b.Name && JsonElement.DeepEquals(a.Value, b.Value)).All(static same => same);
+    }
+
+    private static List<JsonProperty> ReadOtherFields(string path)
+    {
+        var lenient = new JsonDocumentOptions { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
+        var fields = JsonElement.Parse(File.ReadAllText(path), lenient).EnumerateObject();
+        return [.. fields.Where(static field => field.Name is not (ModuleLevel.Field or ModuleLevel.SchemaField))];
+    }
+}
