@@ -4,6 +4,8 @@ from pathlib import Path
 from qualification import ROOT
 
 STORED = ROOT / 'tests/assets/releases'
+# The directory of the modules whose source is packed again, in STORED and in the directory of each release.
+REPACK = 'repack'
 
 
 def version_of(folder: Path) -> list[int]:

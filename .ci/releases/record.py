@@ -3,31 +3,29 @@ import shutil
 from dataclasses import replace
 from pathlib import Path
 
-from . import STORED, cluster, replay, session
-
-SOURCES = STORED / 'sources'
+from . import cluster, replay, session
 
 
-def read_steps(name: str) -> list[session.Step]:
-    return session.parse((SOURCES / name).read_text(encoding='utf-8'))
+def read_steps(sources: Path, name: str) -> list[session.Step]:
+    return session.parse((sources / name).read_text(encoding='utf-8'))
 
 
-def prepare(mgrp: Path, version: str, out: Path) -> None:
+def prepare(mgrp: Path, version: str, sources: Path, out: Path) -> None:
     with cluster.start(mgrp) as dev:
         dev.environment['RELEASE'] = version
         # A copy outside the repository, so that MSBuild does not import today's Directory.* files.
-        shutil.copytree(SOURCES, dev.folder / 'sources')
+        shutil.copytree(sources, dev.folder / 'sources')
         dev.require('chmod -R go-w sources')
-        for step in read_steps('prepare.session'):
+        for step in read_steps(sources, 'prepare.session'):
             dev.require(step.command)
         shutil.copytree(dev.folder / 'out', out, dirs_exist_ok=True)
 
 
-def record(mgrp: Path, version: str, out: Path) -> None:
+def record(mgrp: Path, version: str, sources: Path, out: Path) -> None:
     """A step that fails in the release becomes a comment, because no program of that release can rely on it."""
-    prepare(mgrp, version, out)
+    prepare(mgrp, version, sources, out)
     lines = [f'# Recorded from mgrp {version} by .ci/add-release.', '']
-    for step, result in replay.run(mgrp, out, read_steps(replay.SESSION)):
+    for step, result in replay.run(mgrp, out, read_steps(sources, replay.SESSION)):
         lines += step.comments
         if result.exit_code == 0:
             lines += session.render(replace(step, output=result.output))

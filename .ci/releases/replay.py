@@ -14,7 +14,7 @@ ERROR_LINES = 8
 
 def run(mgrp: Path, release: Path, steps: list[Step]) -> Iterator[tuple[Step, Result]]:
     with cluster.start(mgrp) as dev:
-        for file in release.iterdir():
+        for file in filter(Path.is_file, release.iterdir()):
             shutil.copyfile(file, dev.folder / file.name)
         dev.require('restore')
         for step in steps:

@@ -62,6 +62,18 @@ bundled_names() {
     (.commands[].cmd | sub(" [^ ]*=.*"; "") as $prefix | "command \($prefix)", "command \($prefix) --\(scan("name=(\\w+)")[0])")'
 }
 
+# dump_store: prints the commands that give another cluster the same records. Each package fits into one chunk.
+# The key of a job or schedule ends with the epoch of its manager, which must be in the past of that cluster.
+dump_store() {
+  ceph config-key dump mgr/ | jq -r '
+    to_entries[] | select(.key | test("/replay_"))
+    | .key |= sub("(?<record>^mgr/[.](jobs|schedules)/.*)/[0-9]+$"; "\(.record)/1")
+    | (select(.key | startswith("mgr/.packages/modules/"))
+       | "config-key set mgrp/packages/\(.value | fromjson.current.upload)/0 -i \(.key | split("/")[-1])-1.0.0.mgrp"),
+      @sh "config-key set \(.key) \(.value)"'
+  ceph config dump -f json | jq -r '.[] | select(.name | test("/replay_")) | @sh "config set mgr \(.name) \(.value) --force"'
+}
+
 # restore: a standby takes over the release's installed packages and their records, as it does after an upgrade.
 restore() {
   local packages=(replay_*.mgrp)
