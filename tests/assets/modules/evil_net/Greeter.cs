@@ -59,6 +59,9 @@ public sealed class Evil : MgrModule
         }
     }
 
+    [ModuleCommand("evil net reserve", Permission = "r", Description = "Allocate 300 MiB on the heap without touching them")]
+    public string Reserve() => GC.AllocateUninitializedArray<byte>(300 << 20).Length.ToString();
+
     [ModuleCommand("evil net log", Permission = "r", Description = "Write 100 MB of log")]
     public string LogFlood()
     {
