@@ -19,8 +19,9 @@ class Refused(Failure):
 
 
 class Admin:
-    def __init__(self, connection: rados.Rados) -> None:
+    def __init__(self, connection: rados.Rados, timeout: float = 120) -> None:
         self._connection = connection
+        self._timeout = timeout
         self._signatures: dict[str, Any] = {}
         self._parsed: dict[str, dict[str, Any]] = {}
 
@@ -33,7 +34,7 @@ class Admin:
     def send(self, arguments: dict[str, Any], data: bytes = b"") -> bytes:
         call = self._connection.mgr_command if "target" in arguments else self._connection.mon_command
         request = json.dumps({key: value for key, value in arguments.items() if key != "target"})
-        code, output, message = bounded(request, partial(call, request, data))
+        code, output, message = bounded(request, partial(call, request, data), self._timeout)
         if code:
             raise Refused(f"{arguments['prefix']} returned {code}: {message}")
         return bytes(output)

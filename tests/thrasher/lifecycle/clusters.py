@@ -56,8 +56,9 @@ class RealCluster(Cluster):
 class DevCluster(Cluster):
     """`mgrp dev`. Its own manager cannot be killed alone, so it runs only if a sidecar needs it."""
 
-    def __init__(self, mgrp: Path, keeps_manager: bool) -> None:
+    def __init__(self, mgrp: Path, keeps_manager: bool, arguments: str = "--osds 12 --pgs 128 --hold --backfill-speed 0") -> None:
         super().__init__(mgrp=mgrp)
+        self._arguments = arguments.split()
         self._keeps_manager = keeps_manager
 
     def stop_monitor(self) -> None:
@@ -68,7 +69,7 @@ class DevCluster(Cluster):
 
     def _start(self) -> None:
         self._output = self.folder / "dev.out"
-        command = [str(self._mgrp), "dev", "--dir", str(self.folder), *"--mgrs 1 --osds 12 --pgs 128 --hold --backfill-speed 0".split()]
+        command = [str(self._mgrp), "dev", "--dir", str(self.folder), "--mgrs", "1", *self._arguments]
         with open(self._output, "w") as output:
             self._process = subprocess.Popen(command, env=self.environment, stdin=subprocess.PIPE, stdout=output, stderr=output, text=True)
         self._cleanup.callback(self._process.wait)
