@@ -5,7 +5,9 @@ namespace MgrPlatform.Plugins.Diagnose;
 /// A caller never joins a run that has started, because that run may have read the cluster before a change that the caller has just made.
 /// It waits for the next run instead, so it waits for two runs at most.
 /// </summary>
+#pragma warning disable CA1001 // The last caller of a batch disposes it.
 internal sealed class SharedRun<T>(Func<CancellationToken, Task<T>> work)
+#pragma warning restore CA1001
 {
     private readonly Lock _lock = new();
     private Task _lastFinished = Task.CompletedTask;
