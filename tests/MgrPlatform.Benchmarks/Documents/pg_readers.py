@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """What modules pay for PG statistics in a large dev cluster. It runs any build of mgrp, so that it can compare two releases.
 
-The dev cluster's process also simulates the OSDs. Its CPU time while no module reads is measured and subtracted.
+The manager's CPU time is an upper bound, because the dev cluster's process also simulates the OSDs. Use an idle machine, on which
+a read takes little wall time.
 MGRP_CLIENT can name another mgrp that sends the commands, such as a published one that starts faster.
 """
 
@@ -25,11 +26,13 @@ from typing import Any, Callable, Iterator
 
 MODULES = Path(__file__).resolve().parent.parent / "modules"
 REPORT_SECONDS = 6  # Every OSD has reported within this time.
+MAX_GENERATED_PGS = 131_072
+MAX_POOL_PGS = 65_536
 LANGUAGES = {"Python": "py", "Node.js": "js", "Jint": "jint", "C#": "net"}
 
 
 def wait_for(what: str, is_done: Callable[[], Any]) -> None:
-    deadline = time.monotonic() + 600
+    deadline = time.monotonic() + 1800
     while not is_done():
         if time.monotonic() > deadline:
             sys.exit(f"timed out while waiting for {what}")
@@ -48,7 +51,6 @@ def peak_mib(pid: int) -> int:
 class Cluster:
     def __init__(self, mgrp: str, folder: Path, pid: int) -> None:
         self.mgrp, self.folder, self.pid = mgrp, folder, pid
-        self._idle_cpu = self._idle_seconds = 0.0
 
     def ceph(self, line: str) -> str:
         command = [os.environ.get("MGRP_CLIENT", self.mgrp), "ceph", "--dir", str(self.folder / "cluster"), *line.split()]
@@ -63,30 +65,36 @@ class Cluster:
         wait_for(name, lambda: listed()["state"] == "running")
         return int(listed()["pid"])
 
-    def wait_for_reports(self) -> None:
-        before = cpu_seconds(self.pid)
-        time.sleep(REPORT_SECONDS)
-        self._idle_cpu += cpu_seconds(self.pid) - before
-        self._idle_seconds += REPORT_SECONDS
+    def grow_to(self, pgs: int) -> None:
+        """Adds empty pools, because 'mgrp dev' generates only so many PGs. Returns when all PGs are active."""
+        def is_active() -> bool:
+            status = self.ceph("pg stat")
+            return int(status.split()[0]) >= pgs and not re.search("unknown|creating|peering", status)
+
+        for number in range((pgs - MAX_GENERATED_PGS) // MAX_POOL_PGS):
+            self.ceph("config set global mon_max_pg_per_osd 100000")
+            self.ceph(f"osd pool create more{number} {MAX_POOL_PGS} --autoscale-mode off")
+        wait_for("all PGs", is_active)
 
     def measure(self, module: int, work: Callable[[], Any]) -> tuple[float, float]:
         """Returns the CPU seconds of the module and of the manager."""
-        start, own, manager = time.monotonic(), cpu_seconds(module), cpu_seconds(self.pid)
+        own, manager = cpu_seconds(module), cpu_seconds(self.pid)
         work()
-        idle = (time.monotonic() - start) * self._idle_cpu / self._idle_seconds
-        return cpu_seconds(module) - own, max(0.0, cpu_seconds(self.pid) - manager - idle)
+        return cpu_seconds(module) - own, cpu_seconds(self.pid) - manager
 
 
 @contextlib.contextmanager
 def start(mgrp: str, plugins: Path, osds: int, pgs: int, *options: str) -> Iterator[Cluster]:
     with tempfile.TemporaryDirectory(prefix="mgrp-bench-") as name, open(Path(name, "output"), "w") as output:
         command = [mgrp, "dev", "--dir", f"{name}/cluster", "--mgrs", "1", "--plugin-path", str(plugins), "--osds", str(osds),
-                   "--pgs", str(pgs), *options]
+                   "--pgs", str(min(pgs, MAX_GENERATED_PGS)), *options]
         with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output) as process:
             try:
                 wait_for("the cluster", lambda: process.poll() is not None or "READY" in Path(name, "output").read_text())
+                if process.returncode is not None:
+                    sys.exit(f"'mgrp dev' exited with {process.returncode}")
                 cluster = Cluster(mgrp, Path(name), process.pid)
-                wait_for("all PGs", lambda: "unknown" not in cluster.ceph("pg stat"))
+                cluster.grow_to(pgs)
                 yield cluster
             finally:
                 process.terminate()
@@ -112,11 +120,12 @@ def count_states(cluster: Cluster, pids: dict[str, int], pgs: int, rounds: range
     samples: dict[str, list[float]] = {suffix: [] for suffix in pids}
     for number in rounds:
         cluster.ceph(f"pg scrub 1.{number:x}")  # The next read gets a new version.
-        cluster.wait_for_reports()
+        time.sleep(REPORT_SECONDS)
         costs = {suffix: cluster.measure(pid, lambda: count(suffix)) for suffix, pid in pids.items()}
         manager = next(iter(costs.values()))[1]
         for suffix, (own, _) in costs.items():
             samples[suffix].append(own + manager)
+            print(f"  read {number + 1}, {suffix}: {own:.2f} + {manager:.2f} s, peak {peak_mib(pids[suffix])} MiB", flush=True)
     return {suffix: statistics.median(seconds) for suffix, seconds in samples.items()}
 
 
@@ -137,7 +146,7 @@ def fields(arguments: argparse.Namespace, plugins: Path) -> None:
         wait_for("late scrubs", lambda: "PG_NOT_DEEP_SCRUBBED" in cluster.ceph("health detail"))
         for number in range(13, 16):
             cluster.ceph(f"pg scrub 1.{number:x}")
-            cluster.wait_for_reports()
+            time.sleep(REPORT_SECONDS)
             outputs: list[str] = []
             own, manager = cluster.measure(diagnose, lambda: outputs.append(cluster.ceph("diagnose")))
             if "SKIPPED scrubs" in outputs[0] or not re.search(r"^(WARNING|INFO) \w*SCRUB", outputs[0], re.MULTILINE):
@@ -163,7 +172,7 @@ def scrape_once(arguments: argparse.Namespace, mgrp: str, plugins: Path) -> tupl
         wait_for("the exporter", lambda: "prometheus" in cluster.ceph("mgr services"))
         costs = []
         for _ in range(6):
-            cluster.wait_for_reports()
+            time.sleep(REPORT_SECONDS)
             costs.append(cluster.measure(module, fetch))
         own, manager = (statistics.median(part) for part in zip(*costs[1:]))  # The first scrape includes compilation.
         print(f"{mgrp}: {own:.2f} + {manager:.2f} s, peak {peak_mib(module)} MiB, {len(pages[-1].splitlines())} lines", flush=True)

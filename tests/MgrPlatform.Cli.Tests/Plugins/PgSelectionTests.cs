@@ -42,7 +42,7 @@ public sealed class PgSelectionTests
         Assert.EndsWith("did you mean 'num_bytes'?", await FirstAsync("stat_sum.num_bytes"), StringComparison.Ordinal);
         Assert.StartsWith("22 no field", await FirstAsync(","), StringComparison.Ordinal);
 
-        await cluster.CephAsync("mgr fail");
+        await cluster.FailoverAsync();
         Assert.Equal(Expected, await FirstAsync("pgid,state,scrub_schedule"));
 
         await cluster.SetDocumentAsync("pg_stats", JsonNode.Parse("""{"pg_stats": [{"pgid": "7.0", "state": "down"}]}"""));

@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
