@@ -14,6 +14,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     [
         nameof(Commands.OneMonitorCommandTests), PacificCollection.Name, nameof(Manager.MainLinesTests),
         nameof(Monitors.StorageOnOurMonitorsTests), nameof(Manager.HotLoadedModulesTests), nameof(Clients.DisturbanceTests),
+        nameof(Manager.LargeClusterTests),
     ];
 
     public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)
