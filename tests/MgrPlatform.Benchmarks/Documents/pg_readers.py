@@ -73,6 +73,7 @@ class Cluster:
 
         for number in range((pgs - MAX_GENERATED_PGS) // MAX_POOL_PGS):
             self.ceph("config set global mon_max_pg_per_osd 100000")
+            self.ceph(f"config set global mon_osd_max_initial_pgs {MAX_POOL_PGS}")  # Otherwise the pool grows in slow steps.
             self.ceph(f"osd pool create more{number} {MAX_POOL_PGS} --autoscale-mode off")
         wait_for("all PGs", is_active)
 
