@@ -17,7 +17,7 @@ internal sealed class HeapTrimmer : IDisposable
     /// <summary>A daemon that has allocated more than this since the last check is still busy.</summary>
     private const long QuietBytes = 8 << 20;
 
-    /// <summary>The checks at which a requested trim collects. .NET frees a pooled array only after it has been unused for a minute.</summary>
+    /// <summary>The checks at which a requested trim collects. .NET frees a pooled array only after a minute without use.</summary>
     private static readonly int[] RequestedChecks = [1, 2, 9, 10];
 
     private readonly AlignedTimer _timer;
