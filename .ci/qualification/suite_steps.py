@@ -16,7 +16,11 @@ BY_CLASS = {
     'plugins/checkup/tests': ['ceph16', 'ceph20', 'jq'],
     'plugins/diagnose/tests': ['ceph16', 'ceph20', 'jq', 'clang'],
 }
-NEEDS = {'plugin-sdk/python/tests': ['node', 'full', 'ceph18', 'ceph20'], '.ci/releases/tests': ['node', 'curl', 'jq']}
+NEEDS = {
+    'plugin-sdk/python/tests': ['node', 'full', 'ceph18', 'ceph20'],
+    '.ci/releases/tests': ['node', 'curl', 'jq'],
+    '.ci/releases/source/tests': ['node', 'curl', 'jq'],
+}
 USES = {'plugin-sdk/python/tests': Uses.NETWORK, 'plugin-sdk/javascript/test': Uses.NETWORK}
 # These suites do not start mgrp, so they do not wait for the packages.
 STANDALONE = ('.ci/tests', 'plugins/fsstatus/tests', 'plugins/webhook/test')

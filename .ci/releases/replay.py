@@ -1,10 +1,11 @@
 """Runs the stored session of a release with another mgrp."""
 import difflib
 import shutil
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Iterator
 
-from . import cluster, session
+from . import STORED, cluster, session
 from .cluster import Result
 from .session import Step
 
@@ -31,3 +32,14 @@ def differences(mgrp: Path, release: Path) -> list[str]:
     """Describes each step that fails, or that prints something else than it did in the release."""
     steps = session.parse((release / SESSION).read_text(encoding='utf-8'))
     return [describe(step, result) for step, result in run(mgrp, release, steps) if result.exit_code or result.output != step.output]
+
+
+def report(mgrp: Path, parts: list[Path]) -> str:
+    """Replays the sessions in these directories, two at a time. Returns an empty string if no step differs."""
+    with ThreadPoolExecutor(max_workers=2) as pool:
+        results = list(pool.map(lambda part: differences(mgrp, part), parts))
+    lines = []
+    for part, steps in zip(parts, results):
+        if steps:
+            lines += [f'{len(steps)} steps differ between {part.relative_to(STORED)} (-) and this build (+):', *steps]
+    return '\n'.join(lines)
