@@ -49,6 +49,12 @@ internal sealed class ProtocolSchema(SchemaFile file)
             return $"{method} is a {(id is null ? "request" : "notification")} in the protocol";
         }
 
+        // A transcript can also name a file that does not exist.
+        if ((string?)message["params_file"] is { } path)
+        {
+            return File.Exists(path) ? file.CheckDefinition($"{side}.{method}.params", JsonNode.Parse(File.ReadAllText(path))) : null;
+        }
+
         return file.CheckDefinition($"{side}.{method}.params", message["params"] ?? new JsonObject());
     }
 
@@ -57,6 +63,11 @@ internal sealed class ProtocolSchema(SchemaFile file)
         if (id is null || !_asked.Remove((asker, id.Value), out var method))
         {
             return $"nobody asked with id {id}";
+        }
+
+        if ((string?)message["result_file"] is { } path && File.Exists(path))
+        {
+            return file.CheckDefinition($"{asker}.{method}.result", JsonNode.Parse(File.ReadAllText(path)));
         }
 
         return message.ContainsKey("result") && Knows(asker, method)
