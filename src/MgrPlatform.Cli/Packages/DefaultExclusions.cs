@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;
 
@@ -5,15 +6,26 @@ namespace MgrPlatform.Cli.Packages;
 
 /// <summary>Decides which of the author's files stay out of a package although no pattern excludes them, and names them.</summary>
 /// <param name="allowedKeys">Paths in the package that may contain a key.</param>
-internal sealed class DefaultExclusions(Plugin plugin, IgnoreFile ignored, IReadOnlyList<string> allowedKeys)
+internal sealed partial class DefaultExclusions(Plugin plugin, IgnoreFile ignored, IReadOnlyList<string> allowedKeys)
 {
     private readonly SortedSet<string> _leftOut = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _doubtful = new(StringComparer.Ordinal);
 
     /// <param name="path">The entry's path in the package.</param>
     public bool Excludes(string path, FolderEntry entry)
     {
-        if (entry.Role >= FileRole.Generated || ignored.Requests(path, entry))
+        if (ignored.Requests(path, entry))
         {
+            return false;
+        }
+
+        if (entry.Role >= FileRole.Generated)
+        {
+            if (LikeLeftover().IsMatch(entry.Name) && !ignored.Confirms(path))
+            {
+                _doubtful.Add(entry.IsDirectory ? path + "/" : path);
+            }
+
             return false;
         }
 
@@ -37,7 +49,17 @@ internal sealed class DefaultExclusions(Plugin plugin, IgnoreFile ignored, IRead
             yield return $"left out of the package: {string.Join(", ", _leftOut)}. "
                 + $"List them in {IgnoreFile.Name} to confirm this, or add '!NAME' there to pack a log or a backup";
         }
+
+        if (_doubtful.Count > 0)
+        {
+            yield return $"packed, but named like a log or a backup: {string.Join(", ", _doubtful)}. "
+                + $"List them in {IgnoreFile.Name} to leave them out, or add '!NAME' there to confirm this";
+        }
     }
+
+    /// <summary>Every release has packed such files, and a module may read one, so they are only named.</summary>
+    [GeneratedRegex(@"(\.(old|backup|bak[0-9]*|orig|log)|^logs|^backups)$", RegexOptions.IgnoreCase)]
+    private static partial Regex LikeLeftover();
 
     /// <summary>Nearly every plugin has these, and no module reads them.</summary>
     private static bool BelongsToTool(FolderEntry entry) =>

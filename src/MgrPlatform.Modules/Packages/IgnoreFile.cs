@@ -43,7 +43,10 @@ public sealed class IgnoreFile
 
     /// <summary>A negated pattern keeps a data file that is named like a log.</summary>
     public bool Requests(string path, FolderEntry entry) => entry is { Role: FileRole.Unrelated, IsDirectory: false, Name: not ['.', ..] }
-        && _rules.Exists(rule => rule.IsNegated && rule.Expression.IsMatch(path));
+        && Confirms(path);
+
+    /// <summary>A pattern with <c>!</c> names the path.</summary>
+    public bool Confirms(string path) => _rules.Exists(rule => rule.IsNegated && rule.Expression.IsMatch(path));
 
     /// <summary>
     /// For a file of a dependency, only a pattern that spells out its directory counts. The author's <c>src/</c> or <c>node_modules/</c>

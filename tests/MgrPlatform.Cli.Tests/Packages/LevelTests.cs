@@ -35,6 +35,22 @@ public sealed class LevelTests : IDisposable
     }
 
     [Fact]
+    public async Task A_packed_file_that_is_named_like_a_backup_gets_a_warning_unless_it_is_confirmed()
+    {
+        _plugin.Write(".mgrpignore", "!rules.old");
+        Array.ForEach(["module.py.old", "module.BAK", "rules.old", "golden.json"], file => _plugin.Write(file));
+        using var files = new PluginFiles(PluginCatalog.Read(_plugin.Path));
+
+        var found = await files.CollectAsync("python3", TestContext.Current.CancellationToken);
+
+        Assert.Contains("module.py.old", found.Keys);
+        Assert.StartsWith(
+            "packed, but named like a log or a backup: module.BAK, module.py.old. ",
+            Assert.Single(files.Warnings),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Pack_only_warns_about_an_error_that_the_first_level_accepts()
     {
         _plugin.Write("module.py", Module + "    MODULE_OPTIONS = [Option('size', type='int', default='abc')]");
