@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """What modules pay for PG statistics in a large dev cluster. It runs any build of mgrp, so that it can compare two releases.
 
-The manager's CPU time is an upper bound, because the dev cluster's process also simulates the OSDs. Use an idle machine, on which
-a read takes little wall time.
+The manager is a process of its own, because the dev cluster's process also simulates the OSDs. Its CPU time includes the reports
+that it handles during a read, so use an idle machine, on which a read takes little wall time.
 MGRP_CLIENT can name another mgrp that sends the commands, such as a published one that starts faster.
 """
 
@@ -13,6 +13,7 @@ import contextlib
 import json
 import os
 import re
+import shlex
 import shutil
 import socket
 import statistics
@@ -49,11 +50,12 @@ def peak_mib(pid: int) -> int:
 
 
 class Cluster:
-    def __init__(self, mgrp: str, folder: Path, pid: int) -> None:
-        self.mgrp, self.folder, self.pid = mgrp, folder, pid
+    def __init__(self, mgrp: str, folder: Path) -> None:
+        self.mgrp, self.folder = mgrp, folder
+        self.pid = 0  # Of the manager.
 
     def ceph(self, line: str) -> str:
-        command = [os.environ.get("MGRP_CLIENT", self.mgrp), "ceph", "--dir", str(self.folder / "cluster"), *line.split()]
+        command = [os.environ.get("MGRP_CLIENT", self.mgrp), "ceph", "--dir", str(self.folder / "cluster"), *shlex.split(line)]
         return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True, timeout=600).stdout
 
     def enable(self, name: str) -> int:
@@ -85,20 +87,34 @@ class Cluster:
 
 
 @contextlib.contextmanager
+def run(command: list[str], output: Path) -> Iterator[subprocess.Popen[bytes]]:
+    with open(output, "w") as file, subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=file, stderr=file) as process:
+        try:
+            yield process
+        finally:
+            process.terminate()
+
+
+@contextlib.contextmanager
 def start(mgrp: str, plugins: Path, osds: int, pgs: int, *options: str) -> Iterator[Cluster]:
-    with tempfile.TemporaryDirectory(prefix="mgrp-bench-") as name, open(Path(name, "output"), "w") as output:
-        command = [mgrp, "dev", "--dir", f"{name}/cluster", "--mgrs", "1", "--plugin-path", str(plugins), "--osds", str(osds),
-                   "--pgs", str(min(pgs, MAX_GENERATED_PGS)), *options]
-        with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output) as process:
-            try:
-                wait_for("the cluster", lambda: process.poll() is not None or "READY" in Path(name, "output").read_text())
-                if process.returncode is not None:
-                    sys.exit(f"'mgrp dev' exited with {process.returncode}")
-                cluster = Cluster(mgrp, Path(name), process.pid)
-                cluster.grow_to(pgs)
-                yield cluster
-            finally:
-                process.terminate()
+    with tempfile.TemporaryDirectory(prefix="mgrp-bench-") as name, contextlib.ExitStack() as processes:
+        folder = Path(name)
+        command = [mgrp, "dev", "--dir", f"{name}/cluster", "--mgrs", "1", "--osds", str(osds), "--pgs", str(min(pgs, MAX_GENERATED_PGS))]
+        dev = processes.enter_context(run([*command, *options], folder / "dev.log"))
+        wait_for("the cluster", lambda: dev.poll() is not None or "READY" in (folder / "dev.log").read_text())
+        if dev.returncode is not None:
+            sys.exit(f"'mgrp dev' exited with {dev.returncode}:\n{(folder / 'dev.log').read_text()}")
+
+        cluster = Cluster(mgrp, folder)
+        (folder / "keyring").write_text(cluster.ceph("auth get-or-create mgr.y mon 'allow profile mgr' osd 'allow *' mds 'allow *'"))
+        command = [mgrp, "mgr", "run", "-i", "y", "-c", f"{name}/cluster/ceph.conf", "-k", f"{name}/keyring", "--state", f"{name}/y",
+                   "--address", "127.0.0.1", "--plugin-path", str(plugins), "--python", "/usr/bin/python3"]
+        cluster.pid = processes.enter_context(run(command, folder / "mgr.log")).pid
+        wait_for("the standby manager", lambda: json.loads(cluster.ceph("mgr stat"))["num_standby"])
+        cluster.ceph("mgr fail x")
+        wait_for("the failover", lambda: json.loads(cluster.ceph("mgr stat"))["available"])
+        cluster.grow_to(pgs)
+        yield cluster
 
 
 def copy_modules(plugins: Path, built_dotnet: Path) -> None:
@@ -166,7 +182,7 @@ def scrape_once(arguments: argparse.Namespace, mgrp: str, plugins: Path) -> tupl
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:{port}/metrics", timeout=600) as page:
             pages.append(page.read().decode())
 
-    with start(mgrp, plugins, arguments.osds, arguments.pgs, "--python", "/usr/bin/python3") as cluster:
+    with start(mgrp, plugins, arguments.osds, arguments.pgs) as cluster:
         for option in ("server_addr 127.0.0.1", f"server_port {port}", "cache false"):
             cluster.ceph(f"config set mgr mgr/prometheus/{option} --force")
         module = cluster.enable("prometheus")
@@ -207,10 +223,10 @@ def main() -> None:
     second = commands.add_parser("scrape", help="scrape Ceph's prometheus module under two builds")
     second.add_argument("baseline", help="the mgrp to compare with")
     second.add_argument("--ceph-modules", type=Path, default=Path("/usr/share/ceph/mgr"))
-    for command, run, osds, pgs in ((first, fields, 400, 262_144), (second, scrape, 2000, 65_536)):
+    for command, measure, osds, pgs in ((first, fields, 400, 262_144), (second, scrape, 2000, 65_536)):
         command.add_argument("--osds", type=int, default=osds)
         command.add_argument("--pgs", type=int, default=pgs)
-        command.set_defaults(run=run)
+        command.set_defaults(run=measure)
     arguments = parser.parse_args()
     os.umask(0o022)
     with tempfile.TemporaryDirectory(prefix="mgrp-bench-") as plugins:
