@@ -146,8 +146,8 @@ internal sealed class ManifestRules
     }
 
     private void RequireDocument(string name) => RequireEntry(
-        "documents", name, $"read '{name}'",
-        listed => listed is "device" or "daemon_options" or "pg_stats" && name.StartsWith($"{listed} ", StringComparison.Ordinal));
+        "documents", name.StartsWith("pg_stats ", StringComparison.Ordinal) ? "pg_stats" : name, $"read '{name}'",
+        listed => listed is "device" or "daemon_options" && name.StartsWith($"{listed} ", StringComparison.Ordinal));
 
     private void RequireStoreKey(string key)
     {

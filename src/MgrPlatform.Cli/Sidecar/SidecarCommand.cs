@@ -14,7 +14,6 @@ using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.Sidecar;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Snapshots;
@@ -94,7 +93,7 @@ internal sealed class SidecarCommand(
             Path = directory.SidecarSocket,
             CephVersion = () => sidecar.Identity.CephVersion,
             FindRefusal = ModuleProcesses.FindRefusal,
-            MaximumRequestBytes = 2 * PackageContents.MaxStoredBytes, // A package arrives as base64.
+            MaximumRequestBytes = 172 << 20, // The 128 MiB of input that a manager takes, as base64.
         };
         return new AdminSocketServer(
             socketOptions, () => sidecar.Commands, sidecar.ExecuteAsync, loggers.CreateLogger<AdminSocketServer>());

@@ -10,6 +10,12 @@ internal static class CapsAdvice
     /// <param name="daemonType">The type of the daemon that refused a command for itself; otherwise null.</param>
     public static string For(string entity, Plugin plugin, string? daemonType)
     {
+        // The advice replaces all capabilities of the key, which would lock the administrator out.
+        if (entity == "client.admin")
+        {
+            return "client.admin normally has all capabilities, so Ceph may refuse this command for another reason.";
+        }
+
         var manifest = plugin.Capabilities;
         var caps = manifest.Commands.Contains(PluginCapabilities.Everything)
             ? "mon 'allow *' mgr 'allow *'"

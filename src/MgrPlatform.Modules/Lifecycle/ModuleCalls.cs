@@ -94,7 +94,8 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
                 throw new ModuleCallException(-Errno.AccessDenied, problem);
             }
 
-            throw Deny($"read '{name}'", $"\"documents\": [\"{name}\"]");
+            var entry = name.Split(' ', 2) is [("pg_stats" or "daemon_options") and var kind, _] ? kind : name;
+            throw Deny($"read '{name}'", $"\"documents\": [\"{entry}\"]");
         }
     }
 

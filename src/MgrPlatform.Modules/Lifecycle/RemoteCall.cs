@@ -31,8 +31,8 @@ internal static class RemoteCall
         }
         catch (RpcException error)
         {
-            throw new ModuleCallException(
-                -Errno.InputOutput, $"module '{agent.Name}' exited during the call: {agent.Secrets.Apply(error.Message)}");
+            var reason = error.Message.Length == 0 ? $"; see 'ceph module logs {agent.Name}'" : $": {agent.Secrets.Apply(error.Message)}";
+            throw new ModuleCallException(-Errno.InputOutput, $"module '{agent.Name}' exited during the call{reason}");
         }
         finally
         {

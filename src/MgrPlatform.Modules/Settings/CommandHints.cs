@@ -35,7 +35,7 @@ public sealed partial class CommandHints
 
     /// <param name="scope">Null for a message of the host, which is never about the cluster's manager.</param>
     internal string Adapt(string message, IHintScope? scope) =>
-        this == ForManager ? message : Hint().Replace(message, hint =>
+        this == ForManager ? message : Hint().Replace(_isOneCommand ? LaterReload().Replace(message, "") : message, hint =>
         {
             var (quote, command) = (hint.Groups["quote"].Value, hint.Groups["command"].Value);
             if (_isOneCommand && IsBuiltIn(command, scope))
@@ -71,6 +71,10 @@ public sealed partial class CommandHints
     };
 
     private static string With(string option) => $"the same command with 'mgrp run {option}'";
+
+    /// <summary><c>mgrp run</c> loads the module again in any case.</summary>
+    [GeneratedRegex(" and then 'ceph module reload [^'\n]{1,100}'")]
+    private static partial Regex LaterReload();
 
     [GeneratedRegex(@"(?<quote>['`])ceph (?<command>[^'`\n]{1,500})\k<quote>")]
     private static partial Regex Hint();

@@ -32,6 +32,11 @@ public sealed class CommandHintsTests
     public void One_command_gets_options_instead_of_the_hosts_commands(string command, string expected) =>
         Assert.Equal(expected, CommandHints.ForRun(["--module", "drain"]).Adapt($"'ceph {command}'", Own));
 
+    [Fact]
+    public void A_run_needs_no_reload_after_a_change_of_an_option() => Assert.Equal(
+        "run the same command with 'mgrp run --option memory_mib=N'",
+        CommandHints.ForRun([]).Adapt("run 'ceph config set mgr mgr/m/memory_mib N' and then 'ceph module reload m'"));
+
     [Theory]
     [InlineData("ceph osd set noout &&\nceph drain hosts r1", "ceph osd set noout &&\nSIDE drain hosts r1")]
     [InlineData("ceph mgr module enable drain && ceph drain hosts", "SIDE mgr module enable drain && SIDE drain hosts")]

@@ -19,6 +19,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
 
     [Theory]
     [InlineData("get", """{"name": "osd_map"}""", "read 'osd_map'", "\"documents\": [\"osd_map\"]")]
+    [InlineData("get", """{"name": "pg_stats pgid"}""", "read 'pg_stats pgid'", "\"documents\": [\"pg_stats\"]")]
     [InlineData("get_counters", "{}", "read 'counters'", "\"documents\": [\"counters\"]")]
     [InlineData("get_counter", """{"type": "osd", "id": "0", "path": "x"}""", "read 'counters'", "\"documents\": [\"counters\"]")]
     [InlineData("get_perf_schema", """{"type": "", "id": ""}""", "read 'counters'", "\"documents\": [\"counters\"]")]

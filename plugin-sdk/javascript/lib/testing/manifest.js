@@ -87,9 +87,9 @@ function findDenial(capabilities, module, method, params) {
     return capabilities[flag] === true ? undefined : { what, add: `"${flag}": true` };
   }
   if (method === 'get' || method in DOCUMENT_OF_CALL) {
-    const name = DOCUMENT_OF_CALL[method] ?? params.name;
+    const name = DOCUMENT_OF_CALL[method] ?? params.name.replace(/^pg_stats .*/, 'pg_stats');
     return needs('documents', name, `read '${name}'`,
-      (entry) => ['device', 'daemon_options', 'pg_stats'].includes(entry) && name.startsWith(`${entry} `));
+      (entry) => ['device', 'daemon_options'].includes(entry) && name.startsWith(`${entry} `));
   }
   switch (method) {
     case 'send_command': {

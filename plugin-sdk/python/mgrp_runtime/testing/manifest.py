@@ -57,7 +57,8 @@ class Manifest:
             return
         if method == "get" or method in _DOCUMENT_OF_CALL:
             name = _DOCUMENT_OF_CALL.get(method) or params["name"]
-            kinds = [kind for kind in ("device", "daemon_options", "pg_stats") if name.startswith(kind + " ")]
+            name = "pg_stats" if name.startswith("pg_stats ") else name
+            kinds = [kind for kind in ("device", "daemon_options") if name.startswith(kind + " ")]
             self._require("documents", name, "read '%s'" % name, kinds)
         elif method == "send_command":
             prefix = params["cmd"].get("prefix", "")
