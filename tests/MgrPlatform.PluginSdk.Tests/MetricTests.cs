@@ -38,19 +38,19 @@ public sealed class MetricTests
     public async Task Series_beyond_the_limit_are_dropped_with_one_warning_until_there_is_room()
     {
         await using var host = await TestHost.StartAsync<Measured>();
-        for (var kind = 0; kind < 1010; kind++)
+        for (var kind = 0; kind < 50_010; kind++)
         {
             host.Module.Events.Increment($"k{kind}");
         }
 
-        Assert.Equal(1, host.Metric("events_total", "k998"));
-        Assert.Null(host.Metric("events_total", "k999")); // The gauge has the thousandth series.
+        Assert.Equal(1, host.Metric("events_total", "k49998"));
+        Assert.Null(host.Metric("events_total", "k49999")); // The gauge has the last series.
         Assert.Contains("limits.metric_series", Assert.Single(host.Log).Message, StringComparison.Ordinal);
 
         host.Module.Events.Clear();
-        host.Module.Events.Increment("k999");
+        host.Module.Events.Increment("k49999");
         Assert.Null(host.Metric("events_total", "k0"));
-        Assert.Equal(1, host.Metric("events_total", "k999"));
+        Assert.Equal(1, host.Metric("events_total", "k49999"));
     }
 
     [Fact]

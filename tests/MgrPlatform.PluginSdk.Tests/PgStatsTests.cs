@@ -53,7 +53,7 @@ public sealed class PgStatsTests
         Assert.Equal(-ErrorCode.NotFound, missing.Errno);
     }
 
-    public sealed class Reader : MgrModule;
+    private sealed class Reader : MgrModule;
 
     public sealed class MappedPg
     {

@@ -9,7 +9,7 @@ namespace MgrPlatform.Manager.Commands;
 /// </summary>
 internal sealed class CommandDispatcher(ModuleHost host, BuiltInCommandExecutor own, TimeSpan timeout, TimeProvider time)
 {
-    private const int WaitingLimit = 8192;
+    public const int WaitingLimit = 8192;
 
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile TableOfAll? _table;
