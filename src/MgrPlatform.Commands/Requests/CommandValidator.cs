@@ -13,6 +13,9 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
     /// <summary>Daemons accept more values than they declare, and a sender may rely on that.</summary>
     public ArgumentChecks Checks { get; init; } = ArgumentChecks.All;
 
+    /// <summary>Leaves out <see cref="ArgumentChecks.Ranges"/>, unless <see cref="ArgumentChecks.Values"/> applies.</summary>
+    public bool SkipsRanges { get; init; }
+
     /// <param name="error">Names the argument. It never quotes a value, which may be a secret.</param>
     /// <returns>A copy with the JSON types that the target expects and without null arguments, or null with an error.</returns>
     public JsonObject? Validate(JsonObject command, bool hasInput, out string error)
@@ -88,8 +91,9 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
         }
 
         // An unchecked value still gets its JSON type.
+        var checksRange = Checks >= ArgumentChecks.Ranges && !SkipsRanges && !exceptions.Unchecked.Contains(name);
         return declared.Type is ArgumentType.Int or ArgumentType.Float or ArgumentType.Bool or ArgumentType.OsdName or ArgumentType.Pgid
-            ? declared with { Range = Checks >= ArgumentChecks.Ranges && !exceptions.Unchecked.Contains(name) ? declared.Range : null }
+            ? declared with { Range = checksRange ? declared.Range : null }
             : declared with { Type = ArgumentType.String, GoodCharacters = null, Range = null };
     }
 

@@ -130,7 +130,12 @@ internal sealed class ModuleArguments(IModuleBackend backend, ModuleDirectory mo
             return request.Command;
         }
 
-        var validator = new CommandValidator(signature.Arguments, ExceptionsOf(target, request.Prefix)) { Checks = checks };
+        // A number outside its range does no harm in a read such as 'log last 0', which older levels have always sent.
+        var validator = new CommandValidator(signature.Arguments, ExceptionsOf(target, request.Prefix))
+        {
+            Checks = checks,
+            SkipsRanges = checks < ArgumentChecks.Values && CephCommandTable.Find(target, request.Prefix) is { AlwaysReads: true },
+        };
         return validator.Validate(request.Command, !request.Input.IsEmpty, out problem);
     }
 

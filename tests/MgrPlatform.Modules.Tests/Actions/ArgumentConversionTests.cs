@@ -188,7 +188,7 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     [InlineData("'id':0,'weight':'heavy'")]
     [InlineData("'id':0,'weight':'nan'")]
     public async Task An_older_level_still_needs_the_right_type(string given) =>
-        Assert.EndsWith("must be a number", $"{(await SendAsync("mon.", "osd reweight", given, AddOlder()))["stderr"]}");
+        Assert.EndsWith("must be a number, 0 to 1", $"{(await SendAsync("mon.", "osd reweight", given, AddOlder()))["stderr"]}");
 
     [Theory]
     [InlineData("mds.a", "client evict", "'filters':[]")]
@@ -215,7 +215,7 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     [InlineData("osd pool get", "name=var,type=CephChoices,strings=later", "'pool':'a','var':'later'", 0)]
     [InlineData("osd pool set", "name=var,type=CephChoices,strings=later", "'pool':'a','var':'pg_num_actual','val':8", 0)]
     [InlineData("osd pause", "name=reason,type=CephString", "'format':'json'", -22)]
-    [InlineData("a later command", "name=ratio,type=CephFloat,range=0|1", "'ratio':2", -22)]
+    [InlineData("a later command", "name=mode,type=CephChoices,strings=a|b", "'mode':'c'", -22)]
     public async Task The_target_decides_but_adds_no_refusal_at_an_older_level(string prefix, string declared, string given, int code)
     {
         var table = CommandTable.Empty.With(CommandTable.ClusterOwner, [new CommandDeclaration($"{prefix} {declared}", "", "rw")]).Table;
@@ -223,6 +223,16 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
 
         Assert.Equal(code, (int)(await SendAsync("mon.", prefix, given))["retval"]!);
         Assert.Equal(0, (int)(await SendAsync("mon.", prefix, given, AddOlder()))["retval"]!);
+    }
+
+    [Fact]
+    public async Task An_older_level_keeps_the_range_that_only_the_target_declares()
+    {
+        var declaration = new CommandDeclaration("a later command name=ratio,type=CephFloat,range=0|1", "", "rw");
+        var table = CommandTable.Empty.With(CommandTable.ClusterOwner, [declaration]).Table;
+        _host.Backend.Descriptions = Task.FromResult<CommandTable?>(table);
+
+        Assert.Equal(-22, (int)(await SendAsync("mon.", "a later command", "'ratio':2", AddOlder()))["retval"]!);
     }
 
     [Fact]
