@@ -53,7 +53,8 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     public async Task Commands_over_the_wait_queue_limit_complete_without_waiting()
     {
         var desk = CreateDispatcher(Long);
-        var waiting = Enumerable.Range(0, CommandDispatcher.WaitingLimit + 44).Select(_ => desk.ExecuteAsync(Request("greet py"), Token)).ToArray();
+        var waiting = Enumerable.Range(0, CommandDispatcher.WaitingLimit + 44)
+            .Select(_ => desk.ExecuteAsync(Request("greet py"), Token)).ToArray();
 
         await Task.WhenAll(waiting[CommandDispatcher.WaitingLimit..]);
 
