@@ -53,7 +53,7 @@ internal sealed class RequestQueue(RpcLimits limits)
         return null;
     }
 
-    /// <summary>Drops the requests that wait, because nobody would get their responses.</summary>
+    /// <summary>Drops the requests that wait, because their responses cannot be sent.</summary>
     public void Close()
     {
         lock (_lock)
