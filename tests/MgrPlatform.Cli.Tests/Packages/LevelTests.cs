@@ -71,7 +71,7 @@ public sealed class LevelTests : IDisposable
         var (folder, files) = await _plugin.CollectAsync();
 
         Assert.Contains("left out of the package: debug.log, settings.json.bak. ", run.Error, StringComparison.Ordinal);
-        Assert.Contains("Add \"level\": \"0.8\"", run.Error, StringComparison.Ordinal);
+        Assert.Contains("Add \"level\": \"0.9\"", run.Error, StringComparison.Ordinal);
         Assert.Equal(["plugin.json"], files);
         Assert.Equal(File.ReadAllText($"{_plugin.Path}/plugin.json"), File.ReadAllText($"{folder}/plugin.json"));
     }
@@ -85,7 +85,7 @@ public sealed class LevelTests : IDisposable
         var run = await ToolRun.RunMgrpAsync(_plugin.Parent, "module", "check", "hello");
 
         Assert.Contains(
-            "  level    0.7 (requires mgrp >=0.7); \"level\": \"0.8\" would change nothing", run.Output, StringComparison.Ordinal);
+            "  level    0.7 (requires mgrp >=0.7); \"level\": \"0.9\" would change nothing", run.Output, StringComparison.Ordinal);
         Assert.Contains("names no level", run.Error, StringComparison.Ordinal);
     }
 

@@ -5,7 +5,7 @@ internal static class LevelTable
 {
     public const string ExcludesFirst = @"(^|[0-9][ ,]+) *(> *0\.6|(>=?|==?)? *(0\.([7-9]|[1-9][0-9])|[1-9][0-9]*\.[0-9]))";
 
-    public static readonly string[] Levels = ["0.6", "0.7", "0.8"];
+    public static readonly string[] Levels = ["0.6", "0.7", "0.8", "0.9"];
 
     public static readonly (string Name, string Level, string? Language, string Change)[] Rules =
     [
@@ -35,5 +35,7 @@ internal static class LevelTable
             "A request sets only public members. 'maxBytes' binds like 'max_bytes', and a name given twice is refused."),
         ("checked_conventions", "0.8", "dotnet",
             "'ConfigureServices', 'ValidateOnStart' and JSON options apply, and 'check' fails for an ignored convention."),
+        ("exclusive_changes", "0.9", null,
+            "In a reload, the new code changes the cluster or its store only after the old code has exited."),
     ];
 }
