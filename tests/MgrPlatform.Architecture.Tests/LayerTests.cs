@@ -21,7 +21,7 @@ public sealed class LayerTests
             "Administration", "Profiling", "Distribution", "Jobs", "Schedules", "Background",
             "Routes", "Metrics", "Supervision", "Calls", "Placement", "Documents",
             "Actions", "Reports",
-            "Dispatch", "Lifecycle",
+            "Dispatch", "Lifecycle", "Guards",
             "Secrets", "Declarations", "Runtimes", "Sandbox", "Processes", "Packages", "Logs", "Settings", "Backend", "Catalog", "Storage",
             "Options", "Findings", "Tables", "Basics",
         ],

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
@@ -11,8 +12,6 @@ namespace MgrPlatform.Modules.Actions;
 /// <summary>Every change that a run asks for passes here: it is recorded, and carried out unless the module is in observe mode.</summary>
 internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionLog actionLog, ActionTriggers triggers)
 {
-    public const string NotInManifest = "the manifest does not allow it";
-
     private const int MaxErrorLength = 200;
 
     public bool IsObserved(ModuleCalls caller) => modes.IsObserved(caller.Agent.Name);
@@ -99,7 +98,7 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
     /// <summary>A gateway, such as <c>rest</c>, acts for people and scripts and not on its own.</summary>
     public static bool IsGateway(ModuleCalls caller) => caller.Plugin.Capabilities is { CallRoutes: true, IsUnrestricted: false };
 
-    private ModuleCallException NotMade(string module, string effect) => new(
+    public ModuleCallException NotMade(string module, string effect) => new(
         -Errno.PermissionDenied, $"module '{module}' is in observe mode, so {effect}; to allow changes, run: {modes.ActCommand(module)}");
 
     private string Trigger(ModuleCalls caller, JsonElement parameters) => triggers.Describe(caller.Agent, caller.Run, parameters);

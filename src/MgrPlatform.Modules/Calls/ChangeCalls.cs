@@ -7,8 +7,10 @@ using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Dispatch;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
@@ -28,14 +30,32 @@ internal sealed class ChangeCalls(
 
     public void Register(FeatureRegistry registry)
     {
-        registry.AddCall("send_command", SendCommandAsync);
-        registry.AddCall("remote", RemoteAsync);
-        registry.AddCall("is_authorized", IsAuthorized);
+        registry.Calls.AddPlanned<ResolvedCommand>("send_command", CallEffect.Change, QueueCommandAsync, NeedsCommand, PlanCommand);
+        registry.Calls.AddPlanned("remote", CallEffect.Change, NeedsRemote, PlanRemoteAsync);
+
+        // It is about a command in progress, and a standby has none.
+        registry.Calls.Add("is_authorized", CallEffect.Report, Needs.Nothing, IsAuthorized);
         registry.AfterCalls.Add("send_command", AnnounceTagged);
     }
 
-    private async Task<Action<Utf8JsonWriter>?> SendCommandAsync(
-        ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    private static MissingCapability? NeedsCommand(Plugin plugin, ResolvedCommand command)
+    {
+        var prefix = command.Request.Prefix;
+        return plugin.Capabilities.AllowsCommand(prefix)
+            ? null
+            : new($"send '{prefix}'", $"\"commands\": [\"{prefix}\"]") { Action = command.IsChange == false ? null : command.Describe() };
+    }
+
+    private static MissingCapability? NeedsRemote(Plugin plugin, JsonElement parameters)
+    {
+        var (module, method) = (Text(parameters, "module"), Text(parameters, "method"));
+        return plugin.Capabilities.AllowsRemote(module, method)
+            ? null
+            : new($"call {module}.{method}", $"\"remote\": [\"{module}.{method}\"]") { Action = ActionText.OfRemoteCall(module, method) };
+    }
+
+    private async Task<RpcReply> QueueCommandAsync(
+        ModuleCalls caller, JsonElement parameters, Func<ResolvedCommand, Task<RpcReply>> next, CancellationToken cancellationToken)
     {
         var request = ReadRequest(caller, parameters);
         var target = new CommandTarget(OptionalText(parameters, "target") ?? "mon", OptionalText(parameters, "id") ?? "");
@@ -57,51 +77,32 @@ internal sealed class ChangeCalls(
             }
             catch (Commands.CommandException error)
             {
-                return Task.FromResult<Action<Utf8JsonWriter>?>(Refuse(error));
+                return Task.FromResult(Refuse(error));
             }
 
             ModuleArguments.RestoreUndefined(target, request, parameters);
             var (converted, misfit) = await _arguments.ValidateAsync(caller, target, request, cancellationToken);
-            Task<Action<Utf8JsonWriter>?> SendAsync() => SendRequestAsync(caller, target, converted, misfit, parameters, cancellationToken);
+            Task<RpcReply> SendAsync() => next(Resolve(caller, target, converted, misfit, parameters));
             return IsForMonitors(target, converted) ? await _window.StartAsync(caller, SendAsync, cancellationToken) : SendAsync();
         });
 
-        static Action<Utf8JsonWriter> Refuse(Commands.CommandException error) =>
-            writer => Write(writer, CommandResult.Failure(error.Errno, error.Message));
+        static RpcReply Refuse(Commands.CommandException error) => ToReply(CommandResult.Failure(error.Errno, error.Message));
     }
 
-    /// <param name="misfit">Why the arguments are invalid, or null.</param>
-    private async Task<Action<Utf8JsonWriter>?> SendRequestAsync(
-        ModuleCalls caller, CommandTarget target, CommandRequest request, string? misfit, JsonElement parameters,
-        CancellationToken cancellationToken)
+    private ResolvedCommand Resolve(
+        ModuleCalls caller, CommandTarget target, CommandRequest request, string? misfit, JsonElement parameters)
     {
-        var (agent, plugin) = (caller.Agent, caller.Plugin);
         var entry = target.IsDaemon ? null : commands.Table.Find(request.Prefix);
-        var (declared, owner) = (entry?.Declaration, modules.Find(entry?.Module ?? ""));
-        var isObserved = gate.IsObserved(caller);
-        if (owner is not null && isObserved)
-        {
-            // The command is sent only if it reads, so a reload must not turn it into one that writes.
-            request = request with { ExpectedDeclaration = request.ExpectedDeclaration ?? DeclarationTag.Of(entry!, owner.HasManifest) };
-        }
+        return new ResolvedCommand(caller.Agent, parameters, target, request, misfit, entry, modules.Find(entry?.Module ?? ""));
+    }
 
-        var classified = ChangeRules.IsChange(target, request, owner?.Plugin, declared);
-        var isChange = classified ?? true;
-        ActionText Describe() =>
-            ActionText.Of(target, request, (name, value) => declared?.SecretNames.Contains(name) == true || agent.Secrets.IsIn(value));
-        if (!plugin.Capabilities.AllowsCommand(request.Prefix))
-        {
-            if (isChange)
-            {
-                gate.RecordDenied(caller, Describe(), parameters, ActionGate.NotInManifest);
-            }
-
-            throw caller.Deny($"send '{request.Prefix}'", $"\"commands\": [\"{request.Prefix}\"]");
-        }
-
+    private ValueTask<CallPlan> PlanCommand(ModuleCalls caller, ResolvedCommand command, CancellationToken cancellationToken)
+    {
+        var (agent, parameters, target, request, misfit, entry, owner) = command;
+        var isChange = command.IsChange ?? true;
         if (isChange && ProtectedState.FindRefusal(request) is { } refusal)
         {
-            gate.RecordDenied(caller, Describe(), parameters, refusal);
+            gate.RecordDenied(caller, command.Describe(), parameters, refusal);
             throw new ModuleCallException(-Errno.AccessDenied, $"module '{agent.Name}' may not send this '{request.Prefix}': {refusal}");
         }
 
@@ -109,15 +110,17 @@ internal sealed class ChangeCalls(
         {
             if (isChange)
             {
-                gate.RecordInvalid(caller, Describe(), parameters, misfit);
+                gate.RecordInvalid(caller, command.Describe(), parameters, misfit);
             }
 
-            return writer => Write(writer, CommandResult.Failure(Errno.Invalid, misfit));
+            return new(CallPlan.Reply(ToReply(CommandResult.Failure(Errno.Invalid, misfit))));
         }
 
-        if (classified is null && isObserved)
+        var isObserved = gate.IsObserved(caller);
+        if (owner is not null && isObserved)
         {
-            throw gate.RefuseUnclassified(caller, request.Prefix, Describe(), parameters);
+            // The command is sent only if it reads, so a reload must not turn it into one that writes.
+            request = request with { ExpectedDeclaration = request.ExpectedDeclaration ?? DeclarationTag.Of(entry!, owner.HasManifest) };
         }
 
         owner?.ReceiveSecrets(agent, MessageTexts.Of(parameters));
@@ -126,7 +129,7 @@ internal sealed class ChangeCalls(
         var staysInHost = isObserved && owner is not null && ChangeRules.IsBuiltInChange(target, request) is null;
 
         // Ceph's monitors log the commands that they relay to the manager.
-        var hasSecret = declared is not null && SecretArguments.AreGiven(declared, request.Command);
+        var hasSecret = entry is not null && SecretArguments.AreGiven(entry.Declaration, request.Command);
         Task<CommandResult> DeliverAsync() => target.Type == "mgr" || hasSecret || staysInHost || IsDeniedByMonitors(target, request)
             ? router.ExecuteForModuleAsync(request, cancellationToken)
             : env.Backend.SendCommandAsync(target, request.Command, request.Input, cancellationToken);
@@ -137,13 +140,22 @@ internal sealed class ChangeCalls(
         Task<CommandResult> ForwardAsync() => FindHandler(owner, request) is (var module, var trigger)
             ? gate.ForwardAsync(caller, module, trigger, SendAsync)
             : SendAsync();
-        var reply = isChange ? gate.PassAsync(caller, Describe(), parameters, ForwardAsync, cancellationToken) : ForwardAsync();
+        Task<RpcReply> FinishAsync(Task<CommandResult> reply) => FinishCommandAsync(caller, command, reply);
+        var unclassified = command.IsChange is null ? request.Prefix : null;
+        return new(isChange
+            ? new CallPlan.Change(command.Describe(), ForwardAsync, FinishAsync) { UnclassifiedPrefix = unclassified }
+            : new CallPlan.Read(() => FinishAsync(ForwardAsync())));
+    }
+
+    private async Task<RpcReply> FinishCommandAsync(ModuleCalls caller, ResolvedCommand command, Task<CommandResult> reply)
+    {
+        var (agent, _, target, request, _, entry, owner) = command;
         var result = await SuccessorWait.LimitAsync(reply, caller, owner, request, env.Time);
         if (result.Code == -Errno.AccessDenied && entry is null && env.Options.AdviseOnDenial is { } advise)
         {
             // An OSD refuses without a message.
             var reason = result.Status.TrimEnd() is { Length: > 0 } text ? text : $"access to '{request.Prefix}' was denied";
-            result = result with { Status = $"{reason}\n{advise(plugin, target.IsDaemon ? target.Type : null)}" };
+            result = result with { Status = $"{reason}\n{advise(caller.Plugin, target.IsDaemon ? target.Type : null)}" };
             agent.Log.Write(LogLevel.Warning, "host", result.Status); // The module may not pass the error on.
         }
 
@@ -153,20 +165,13 @@ internal sealed class ChangeCalls(
             agent.ReceiveSecrets(owner, MessageTexts.Of(result.Output));
         }
 
-        return writer => Write(writer, result);
+        return ToReply(result);
     }
 
-    /// <summary>A call that is carried out is not recorded: the commands that it causes are, in the log of the called module.</summary>
-    private async Task<Action<Utf8JsonWriter>?> RemoteAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    private async ValueTask<CallPlan> PlanRemoteAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var (agent, plugin) = (caller.Agent, caller.Plugin);
+        var agent = caller.Agent;
         var (module, method) = (Text(parameters, "module"), Text(parameters, "method"));
-        if (!plugin.Capabilities.AllowsRemote(module, method))
-        {
-            gate.RecordDenied(caller, ActionText.OfRemoteCall(module, method), parameters, ActionGate.NotInManifest);
-            throw caller.Deny($"call {module}.{method}", $"\"remote\": [\"{module}.{method}\"]");
-        }
-
         var callee = modules.Find(module);
         if (callee is { TakesCalls: false } && agent.Runs.TryFind(caller.Run, out _))
         {
@@ -184,35 +189,31 @@ internal sealed class ChangeCalls(
             throw new ModuleCallException(-Errno.AccessDenied, $"only the host may run the migration step of module '{module}'");
         }
 
-        var isChange = ChangeRules.IsChange(agent.Name, callee.Plugin, method);
+        Task<RpcReply> RunAsync() => RemoteAsync(caller, callee, method, parameters, cancellationToken);
+        return ChangeRules.IsChange(agent.Name, callee.Plugin, method)
+            ? new CallPlan.RemoteChange(module, method, RunAsync)
+            : new CallPlan.Read(RunAsync);
+    }
 
-        // Most methods only read, and the old code must not be stopped for a read of a constructor that can still fail.
-        if (isChange && !gate.IsObserved(caller) && caller.Changes.Phase != RunPhase.Loading)
-        {
-            await caller.Changes.WaitForTurnAsync($"calls the module '{module}'", cancellationToken);
-        }
-
-        if (isChange && gate.IsObserved(caller))
-        {
-            gate.HoldBack(caller, ActionText.OfRemoteCall(module, method), parameters);
-            return static writer => writer.WriteNull("value");
-        }
-
+    private async Task<RpcReply> RemoteAsync(
+        ModuleCalls caller, ModuleAgent callee, string method, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var agent = caller.Agent;
         callee.ReceiveSecrets(agent, MessageTexts.Of(parameters));
         var reply = await CallAsync(caller, callee, method, parameters, cancellationToken);
         agent.ReceiveSecrets(callee, MessageTexts.Of(reply));
         if (reply.ValueKind != JsonValueKind.Object)
         {
-            throw new ModuleCallException(-Errno.InputOutput, $"module '{module}' returned an invalid response to {method}");
+            throw new ModuleCallException(-Errno.InputOutput, $"module '{callee.Name}' returned an invalid response to {method}");
         }
 
-        return writer =>
+        return new RpcReply(writer =>
         {
             foreach (var property in reply.EnumerateObject())
             {
                 LongText.Copy(writer, property.Name, property.Value);
             }
-        };
+        });
     }
 
     /// <summary>
@@ -237,12 +238,12 @@ internal sealed class ChangeCalls(
         return owner is null ? null : (owner.Name, $"command '{request.Prefix}'");
     }
 
-    private static void Write(Utf8JsonWriter writer, CommandResult result)
+    private static RpcReply ToReply(CommandResult result) => new(writer =>
     {
         writer.WriteNumber("retval", result.Code);
         LongText.Write(writer, "stdout", result.Output.Span);
         writer.WriteString("stderr", result.Status);
-    }
+    });
 
     private CommandRequest ReadRequest(ModuleCalls caller, JsonElement parameters)
     {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Sandbox;
@@ -15,7 +16,9 @@ internal sealed class ListenCalls : IHostFeature
 {
     public void Register(FeatureRegistry registry)
     {
-        registry.AddCall("listen", static (caller, parameters, _) => new ValueTask<RpcReply>(Listen(caller, parameters)), onStandby: true);
+        registry.Calls.Add(
+            "listen", CallEffect.Connection, Needs.KeepPorts,
+            static (caller, parameters, _) => new ValueTask<RpcReply>(Listen(caller, parameters)));
         registry.Notifications.Add(
             "listener_closed", static (caller, parameters) => caller.Agent.Ports.Release(caller, Number(parameters, "id")));
     }
@@ -24,11 +27,6 @@ internal sealed class ListenCalls : IHostFeature
     {
         caller.Agent.Ports.NoteRequest(caller);
         var endPoint = ReadEndPoint(parameters);
-        if (caller.Plugin.Manifest is not { KeepsPorts: true })
-        {
-            throw new ModuleCallException(-Errno.AccessDenied, "'listen' needs \"keep_ports\": true in the module's plugin.json");
-        }
-
         if (!caller.Agent.Runs.TryFind(caller.Run, out var run))
         {
             throw KeptPorts.NotStarted();

@@ -5,6 +5,7 @@ using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Dispatch;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Modules.Calls;

@@ -2,9 +2,11 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Confined;
+using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using static MgrPlatform.Modules.Basics.CallParameters;
@@ -18,30 +20,31 @@ internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, Mod
     public void Register(FeatureRegistry registry)
     {
         // A standby's clients change nothing, but the monitors must know them as soon as the manager is active.
-        registry.AddCall("get_rados", GetRadosAsync, onStandby: true);
-        registry.AddCall("register_client", RegisterClientAsync, onStandby: true);
-        registry.AddCall("unregister_client", UnregisterClientAsync, onStandby: true);
+        registry.Calls.AddPlanned("get_rados", CallEffect.Connection, Needs.Rados, PlanLogin);
+        registry.Calls.AddPlanned("register_client", CallEffect.Connection, Needs.Rados, PlanRegistration);
+        registry.Calls.Add("unregister_client", CallEffect.Connection, Needs.Rados, UnregisterClientAsync);
         registry.RunEnded += modes.Logins.Forget;
     }
 
-    private async Task<Action<Utf8JsonWriter>?> GetRadosAsync(
-        ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    private CallPlan PlanLogin(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        RequireRados(caller);
         var host = env.Options.Rados ?? throw new ModuleCallException(
             -Errno.NotSupported, "librados is not available, because this host has no cluster");
 
         // The runner of a Ceph module asks at every start, for the path of ceph.conf, so a manager refuses only its connection.
-        if (caller.Plugin.IsCephPlugin && env.Options.IsSidecar)
-        {
-            RefuseIfObserved(caller);
-        }
+        Task<RpcReply> RunAsync() => LoginAsync(caller, parameters, host, cancellationToken);
+        return caller.Plugin.IsCephPlugin && env.Options.IsSidecar ? new CallPlan.Librados(RunAsync) : new CallPlan.Read(RunAsync);
+    }
 
+    /// <summary>In observe mode, a module with a manifest gets a key that can only read.</summary>
+    private async Task<RpcReply> LoginAsync(
+        ModuleCalls caller, JsonElement parameters, RadosLogin host, CancellationToken cancellationToken)
+    {
         var module = caller.Agent.Name;
         var getsHostKey = !Flag(parameters, ConfinedCalls.Marker)
             && (caller.Plugin.IsCephPlugin || modes.Logins.TryGrantHostKey(module, caller.Run, () => modes.IsObserved(module)));
         var login = getsHostKey ? WithReadableConfiguration(host) : await readerKeys.LoginAsync(module, host, cancellationToken);
-        return writer =>
+        return new RpcReply(writer =>
         {
             writer.WriteString("name", login.Name);
             writer.WriteString("cluster", login.Cluster);
@@ -53,30 +56,32 @@ internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, Mod
             }
 
             writer.WriteEndObject();
-        };
+        });
     }
 
     private RadosLogin WithReadableConfiguration(RadosLogin login) => login.Configuration is { } path && !RadosFiles.CanChildRead(path)
         ? login with { Configuration = RadosFiles.Write(runFolder.FullName, $"{login.Cluster}.conf", login.ConfigurationContent.Span) }
         : login;
 
-    private async Task<Action<Utf8JsonWriter>?> RegisterClientAsync(ModuleCalls caller, JsonElement parameters, CancellationToken _)
+    private CallPlan PlanRegistration(ModuleCalls caller, JsonElement parameters, CancellationToken _)
     {
-        RequireRados(caller);
         caller.UsesStorage = true;
         if (Flag(parameters, ConfinedCalls.Marker) || modes.Logins.IsReader(caller.Agent.Name, caller.Run))
         {
-            return null; // A reader needs no fencing, and must not be able to have an address of its choice blocklisted.
+            // A reader needs no fencing, and must not be able to have an address of its choice blocklisted.
+            return CallPlan.Reply(default);
         }
 
-        RefuseIfObserved(caller); // The runner closes a connection that it cannot register, before the module gets it.
-        await clients.AddAsync(caller.Agent.Name, caller.Run, Client(caller, parameters), Flag(parameters, "replace"));
-        return null;
+        // The runner closes a connection that it cannot register, before the module gets it.
+        return new CallPlan.Librados(async () =>
+        {
+            await clients.AddAsync(caller.Agent.Name, caller.Run, Client(caller, parameters), Flag(parameters, "replace"));
+            return default;
+        });
     }
 
     private async Task<Action<Utf8JsonWriter>?> UnregisterClientAsync(ModuleCalls caller, JsonElement parameters, CancellationToken _)
     {
-        RequireRados(caller);
         await clients.RemoveAsync(caller.Agent.Name, caller.Run, Client(caller, parameters));
         return null;
     }
@@ -93,23 +98,5 @@ internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, Mod
         return addresses.Length <= MaxMessageLength && AddressText.CheckVector(addresses) is not { Length: > 0 } error
             ? new ModuleClient(Line(name), addresses)
             : throw new ModuleCallException(-Errno.Invalid, $"'{Cut(addresses)}' is not a client address such as 10.0.0.1:0/123");
-    }
-
-    private void RefuseIfObserved(ModuleCalls caller)
-    {
-        if (modes.IsObserved(caller.Agent.Name))
-        {
-            throw new ModuleCallException(
-                -Errno.NotSupported,
-                $"librados is not available in observe mode; to allow it, run: {modes.ActCommand(caller.Agent.Name)}");
-        }
-    }
-
-    private static void RequireRados(ModuleCalls caller)
-    {
-        if (!caller.Plugin.Capabilities.Rados)
-        {
-            throw caller.Deny("connect to the cluster with librados", "\"rados\": true");
-        }
     }
 }

@@ -1,10 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
@@ -14,27 +16,50 @@ using static MgrPlatform.Modules.Basics.CallParameters;
 namespace MgrPlatform.Modules.Calls;
 
 /// <summary>A run's calls for options and for its store.</summary>
-internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules, ModuleSecrets secrets, ActionGate gate) : IHostFeature
+internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules, ModuleSecrets secrets) : IHostFeature
 {
     private const int MaxDroppedKeys = 10_000;
 
     public void Register(FeatureRegistry registry)
     {
-        registry.AddCall("get_ceph_option", GetCephOption, onStandby: true);
-        registry.AddCall("get_module_option", GetModuleOption, onStandby: true);
-        registry.AddCall("set_module_option", SetModuleOptionAsync);
-        registry.AddCall("set_store", SetStoreAsync);
+        registry.Calls.Add("get_ceph_option", CallEffect.Read, Needs.Nothing, GetCephOption);
+        registry.Calls.Add("get_module_option", CallEffect.Read, NeedsOptionsToRead, GetModuleOption);
+        registry.Calls.AddPlanned("set_module_option", CallEffect.Change, NeedsOptionsToChange, PlanOptionChange);
+        registry.Calls.AddPlanned("set_store", CallEffect.OwnData, NeedsStoreKey, PlanStoreWrite);
     }
+
+    private static MissingCapability? FindMissingOptions(Plugin plugin, JsonElement parameters, string verb)
+    {
+        var module = Text(parameters, "module");
+        return module == plugin.Name || plugin.Capabilities.AllowsOptionsOf(module)
+            ? null
+            : new($"{verb} options of module '{module}'", $"\"options\": [\"{module}\"]");
+    }
+
+    private static MissingCapability? NeedsOptionsToRead(Plugin plugin, JsonElement parameters) =>
+        FindMissingOptions(plugin, parameters, "read");
+
+    private MissingCapability? NeedsOptionsToChange(Plugin plugin, JsonElement parameters) =>
+        FindMissingOptions(plugin, parameters, "change") is { } missing ? missing with { Action = DescribeOptionChange(parameters) } : null;
+
+    private MissingCapability? NeedsStoreKey(Plugin plugin, JsonElement parameters)
+    {
+        var key = ReadKey(parameters);
+
+        // What is kept for one manager (set_localized_store) has its name before the key, and a manifest cannot know that.
+        var own = $"{env.Backend.Identity.ManagerId}/";
+        var named = key.StartsWith(own, StringComparison.Ordinal) ? key[own.Length..] : key;
+        return plugin.Capabilities.AllowsStoreKey(named) ? null : new($"write the key '{key}'", $"\"store\": [\"{named}\"]");
+    }
+
+    private static string ReadKey(JsonElement parameters) => Text(parameters, "key") is { Length: > 0 and <= 512 } key
+        ? key
+        : throw new ModuleCallException(-Errno.Invalid, "a key must have 1 to 512 characters");
 
     private Action<Utf8JsonWriter> GetModuleOption(ModuleCalls caller, JsonElement parameters)
     {
         var module = Text(parameters, "module");
         var name = Text(parameters, "name");
-        if (module != caller.Agent.Name && !caller.Plugin.Capabilities.AllowsOptionsOf(module))
-        {
-            throw caller.Deny($"read options of module '{module}'", $"\"options\": [\"{module}\"]");
-        }
-
         var isHidden = module != caller.Agent.Name && secrets.IsSecret(module, modules.Find(module)?.Declarations, name);
         var options = module == caller.Agent.Name ? secrets.GetOptions() : env.Backend.Options;
         var value = isHidden ? null : options.GetValueOrDefault(StoreKey.Of(module, name));
@@ -67,23 +92,9 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         };
     }
 
-    private async Task<Action<Utf8JsonWriter>?> SetStoreAsync(
-        ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    private CallPlan PlanStoreWrite(ModuleCalls caller, JsonElement parameters, CancellationToken _)
     {
-        var key = Text(parameters, "key");
-        if (key.Length is 0 or > 512)
-        {
-            throw new ModuleCallException(-Errno.Invalid, "a key must have 1 to 512 characters");
-        }
-
-        // What is kept for one manager (set_localized_store) has its name before the key, and a manifest cannot know that.
-        var own = $"{env.Backend.Identity.ManagerId}/";
-        var named = key.StartsWith(own, StringComparison.Ordinal) ? key[own.Length..] : key;
-        if (!caller.Plugin.Capabilities.AllowsStoreKey(named))
-        {
-            throw caller.Deny($"write the key '{key}'", $"\"store\": [\"{named}\"]");
-        }
-
+        var key = ReadKey(parameters);
         var value = OptionalText(parameters, "value");
         if (value?.Length > env.Options.Connection.MessageBytes / 4)
         {
@@ -99,7 +110,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             }
 
             caller.DroppedKeys[key] = true;
-            return null;
+            return CallPlan.Reply(default);
         }
 
         Task WriteAsync()
@@ -113,12 +124,10 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             return env.Backend.SetStoreAsync(stored, value, CancellationToken.None);
         }
 
-        await caller.Changes.WriteAsync(WriteAsync, value?.Length ?? 0, cancellationToken);
-        return null;
+        return new CallPlan.OwnWrite(WriteAsync, value?.Length ?? 0);
     }
 
-    private async Task<Action<Utf8JsonWriter>?> SetModuleOptionAsync(
-        ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    private CallPlan PlanOptionChange(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var module = Text(parameters, "module");
         var name = Text(parameters, "name");
@@ -138,27 +147,28 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
                 }
             }
 
-            await caller.Changes.WriteAsync(WriteAsync, name.Length + (value?.Length ?? 0), cancellationToken);
-            return writer => writer.WriteString("value", stored);
+            var result = new RpcReply(writer => writer.WriteString("value", stored));
+            return new CallPlan.OwnWrite(WriteAsync, name.Length + (value?.Length ?? 0), result);
         }
 
-        var text = DescribeOptionChange(StoreKey.Of(module, localized ? $"{env.Backend.Identity.ManagerId}/{name}" : name), value);
-        if (!caller.Plugin.Capabilities.AllowsOptionsOf(module))
-        {
-            gate.RecordDenied(caller, text, parameters, ActionGate.NotInManifest);
-            throw caller.Deny($"change options of module '{module}'", $"\"options\": [\"{module}\"]");
-        }
-
-        await gate.PassAsync(caller, text, parameters, async () =>
+        async Task<CommandResult> SendAsync()
         {
             await SetOptionAsync(module, name, value, localized, isLoading: false, cancellationToken);
             return CommandResult.Done;
-        }, cancellationToken);
-        return null;
+        }
+
+        return new CallPlan.Change(DescribeOptionChange(parameters), SendAsync, static async sent =>
+        {
+            await sent;
+            return default;
+        });
     }
 
-    private static ActionText DescribeOptionChange(string key, string? value)
+    private ActionText DescribeOptionChange(JsonElement parameters)
     {
+        var (name, value) = (Text(parameters, "name"), OptionalText(parameters, "value"));
+        var option = Flag(parameters, "localized") ? $"{env.Backend.Identity.ManagerId}/{name}" : name;
+        var key = StoreKey.Of(Text(parameters, "module"), option);
         var command = new JsonObject { ["prefix"] = value is null ? "config rm" : "config set", ["who"] = "mgr", ["name"] = key };
         if (value is not null)
         {

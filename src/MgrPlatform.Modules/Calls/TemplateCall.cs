@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Modules.Calls;
@@ -16,7 +17,7 @@ internal sealed class TemplateCall : IHostFeature
 
     private readonly ConditionalWeakTable<ModuleCalls, SemaphoreSlim> _turns = [];
 
-    public void Register(FeatureRegistry registry) => registry.AddCall("render", RenderAsync, onStandby: true);
+    public void Register(FeatureRegistry registry) => registry.Calls.Add("render", CallEffect.Read, Needs.Nothing, RenderAsync);
 
     private async Task<Action<Utf8JsonWriter>?> RenderAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {

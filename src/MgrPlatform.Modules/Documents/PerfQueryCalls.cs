@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Reports;
 using MgrPlatform.Modules.Settings;
@@ -10,18 +11,17 @@ namespace MgrPlatform.Modules.Documents;
 /// <summary>A run's calls about performance queries (plugin-sdk/protocol, 4.5).</summary>
 internal sealed class PerfQueryCalls(HostEnvironment env, RunReports reports) : IHostFeature
 {
-    private const string Capability = "perf_queries";
-
     public void Register(FeatureRegistry registry)
     {
-        registry.AddCall("perf_query_add", Add);
-        registry.AddCall("perf_query_take", Take);
-        registry.AddCall("perf_query_remove", Remove);
+        registry.Calls.Add("perf_query_add", CallEffect.Report, Needs.Document("perf_queries"), Add);
+
+        // A run reaches only the queries that it has added.
+        registry.Calls.Add("perf_query_take", CallEffect.Report, Needs.Nothing, Take);
+        registry.Calls.Add("perf_query_remove", CallEffect.Report, Needs.Nothing, Remove);
     }
 
     private Action<Utf8JsonWriter> Add(ModuleCalls caller, JsonElement parameters)
     {
-        caller.RequireDocument(Capability);
         var release = CephBuild.Parse(env.Backend.Identity.CephVersion)?.Number.Major ?? 0;
         var query = PerfQueryReader.Read(
             CallParameters.Text(parameters, "service"), parameters.TryGetProperty("query", out var given) ? given : default, release);

@@ -3,6 +3,8 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
@@ -16,6 +18,7 @@ namespace MgrPlatform.Modules.Documents;
 internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, DocumentFiles files) : IHostFeature
 {
     private const string CountersDocument = "counters";
+    private const string MonitorConnection = "mon_connection";
     private const int MaxCounterViews = 32;
 
     // The counters of one daemon are about 20 KB of JSON.
@@ -32,7 +35,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
 
     public void Register(FeatureRegistry registry)
     {
-        registry.AddCall("get", GetAsync, onStandby: true);
+        registry.Calls.Add("get", CallEffect.Read, NeedsNamedDocument, GetAsync);
         Add("get_counters", CountersDocument, parameters => GetCounters(parameters));
         Add("get_counter_table", CountersDocument, _ => GetCounterTable());
         Add("get_counter", CountersDocument, GetCounter);
@@ -48,11 +51,10 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
 
         void Add(string method, string capability, Func<JsonElement, RpcReply> read, string? data = null)
         {
-            registry.AddCall(method, ReadAsync, onStandby: true);
+            registry.Calls.Add(method, CallEffect.Read, Needs.Document(capability), ReadAsync);
 
             async ValueTask<RpcReply> ReadAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
             {
-                caller.RequireDocument(capability);
                 await Backend.PrepareAsync(data ?? capability, cancellationToken);
                 _ = FindRecordedDaemons(data ?? capability); // Fails if a recording lacks the data.
                 return read(parameters);
@@ -60,10 +62,16 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         }
     }
 
+    private static MissingCapability? NeedsNamedDocument(Plugin plugin, JsonElement parameters)
+    {
+        var name = Text(parameters, "name");
+        return name == MonitorConnection ? null : Needs.FindMissingDocument(plugin, name);
+    }
+
     private async Task<Action<Utf8JsonWriter>?> GetAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var name = Text(parameters, "name");
-        if (name == "mon_connection")
+        if (name == MonitorConnection)
         {
             return writer =>
             {
@@ -72,7 +80,6 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
             };
         }
 
-        caller.RequireDocument(name);
         PgSelection.Validate(name);
         var query = OptionQueryParser.Parse(name);
         var (have, changes) = query is null ? (Number(parameters, "have"), Flag(parameters, "changes")) : (0, false);

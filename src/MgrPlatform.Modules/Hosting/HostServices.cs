@@ -47,7 +47,7 @@ public static class HostServices
         .AddScoped<Func<RunnerStart, IRuntime>>(static s => s.Get<ModuleRuntimes>().For)
         .AddScoped(static s => new HostEnvironment(
             s.Get<ModuleHostOptions>(), s.Get<IModuleBackend>(), s.Get<TimeProvider>(), s.Get<ILoggerFactory>()))
-        .AddScoped(static _ => new FeatureRegistry())
+        .AddScoped(static s => new FeatureRegistry(new CallGuard(s.Get<ActionGate>(), s.Get<ModuleModes>())))
         .AddScoped(static s => new HostSignals(s.Get<TimeProvider>()))
         .AddScoped(static _ => new ModuleDirectory())
         .AddScoped(static s => new ModuleCommandTable(s.Get<TimeProvider>(), s.Get<HostEnvironment>().Logger))
@@ -89,8 +89,7 @@ public static class HostServices
         .AddFeature(static s => new ReadCalls(s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<DocumentFiles>()))
         .AddFeature(static s => new PerfQueryCalls(s.Get<HostEnvironment>(), s.Get<RunReports>()))
         .AddFeature(static s => new PlacementCalls(s.Get<HostEnvironment>()))
-        .AddFeature(static s => new SettingCalls(
-            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<ActionGate>()))
+        .AddFeature(static s => new SettingCalls(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>()))
         .AddFeature(static s => new ChangeCalls(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(),
             s.Get<CallerSessions>(), s.Get<ActionGate>(), s.Get<ActionTriggers>(), s.Get<ModuleRegistry>()))
@@ -131,7 +130,7 @@ public static class HostServices
     private static IServiceCollection AddMetricsAndRoutes(this IServiceCollection services) => services
         .AddFeature(static s => new ModuleMetrics(s.Get<ModuleDirectory>()))
         .AddFeature(static s => new RouteCalls(
-            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleModes>(), s.Get<ActionTriggers>(), s.Get<ActionGate>()));
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<ActionGate>()));
 
     private static IServiceCollection AddPackages(this IServiceCollection services) => services
         .AddSingleton(new PackageOptions())

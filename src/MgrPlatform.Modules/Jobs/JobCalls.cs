@@ -2,7 +2,9 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes.Rpc;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Jobs;
@@ -14,8 +16,8 @@ internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTrigge
 
     public void Register(FeatureRegistry registry)
     {
-        registry.AddCall("start_job", StartAsync);
-        registry.AddCall("list_jobs", ListAsync, onStandby: true);
+        registry.Calls.AddPlanned("start_job", CallEffect.OwnData, Needs.Nothing, PlanStart);
+        registry.Calls.Add("list_jobs", CallEffect.Read, Needs.Nothing, ListAsync);
     }
 
     private static JobRequest.Start ReadStart(ModuleCalls caller, JsonElement parameters)
@@ -49,10 +51,15 @@ internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTrigge
         }
     }
 
-    private async Task<Action<Utf8JsonWriter>?> StartAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    private CallPlan PlanStart(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var start = ReadStart(caller, parameters);
-        await caller.Changes.WaitForTurnAsync("starts a job", cancellationToken);
+        return new CallPlan.OwnChange("starts a job", () => StartAsync(caller, start, parameters, cancellationToken));
+    }
+
+    private async Task<RpcReply> StartAsync(
+        ModuleCalls caller, JobRequest.Start start, JsonElement parameters, CancellationToken cancellationToken)
+    {
         start = start with { Observed = modes.IsObserved(caller.Agent.Name) };
         var trigger = triggers.Describe(caller.Agent, caller.Run, parameters);
         var result = await driver.RequestAsync(caller.Agent.Name, start, cancellationToken);
@@ -62,7 +69,7 @@ internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTrigge
         }
 
         actions.Add(caller.Agent.Name, trigger, $"job start {start.Name}/{start.Key}".TrimEnd('/'), ModuleAction.Succeeded);
-        return null;
+        return default;
     }
 
     private async Task<Action<Utf8JsonWriter>?> ListAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)

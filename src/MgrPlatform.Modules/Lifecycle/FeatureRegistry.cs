@@ -5,9 +5,7 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Storage;
-using Result = System.Action<System.Text.Json.Utf8JsonWriter>;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
@@ -33,8 +31,6 @@ internal interface IBackgroundWork
 /// <summary>A <see cref="CommandException"/> becomes the command's error.</summary>
 internal delegate Task<CommandResult> CommandHandler(CommandRequest request, CancellationToken cancellationToken);
 
-internal delegate ValueTask<RpcReply> CallHandler(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken);
-
 /// <param name="What">Ends the summary "3 mgr modules …".</param>
 internal sealed record CheckKind(string Code, string What, HealthSeverity Severity = HealthSeverity.Warning)
 {
@@ -42,7 +38,7 @@ internal sealed record CheckKind(string Code, string What, HealthSeverity Severi
 }
 
 /// <summary>The host's extension points. Features fill it before the host starts; after that it is only read.</summary>
-internal sealed class FeatureRegistry
+internal sealed class FeatureRegistry(ICallGuard guard)
 {
     public Dictionary<string, CommandHandler> Commands { get; } = [];
 
@@ -52,7 +48,7 @@ internal sealed class FeatureRegistry
     /// <summary>The filter gets the method of each call of a runner, and returns why it is refused, or null.</summary>
     public Func<string, string?>? CallFilter { get; set; }
 
-    public Dictionary<string, (CallHandler Handler, bool OnStandby)> Calls { get; } = [];
+    public CallTable Calls { get; } = new(guard);
 
     /// <summary>By method: called after the response to a runner's call was queued.</summary>
     public Dictionary<string, Action<ModuleCalls, JsonElement>> AfterCalls { get; } = [];
@@ -121,15 +117,6 @@ internal sealed class FeatureRegistry
             Commands.Add(prefix, handler);
         }
     }
-
-    /// <param name="onStandby">It changes nothing, so a module may also call it on a standby and before it is enabled.</param>
-    public void AddCall(string method, CallHandler handler, bool onStandby = false) => Calls.Add(method, (handler, onStandby));
-
-    public void AddCall(string method, Func<ModuleCalls, JsonElement, Result?> handler, bool onStandby = false) =>
-        AddCall(method, (caller, parameters, _) => new ValueTask<RpcReply>(handler(caller, parameters)), onStandby);
-
-    public void AddCall(string method, Func<ModuleCalls, JsonElement, CancellationToken, Task<Result?>> handler, bool onStandby = false) =>
-        Calls.Add(method, (async (caller, parameters, token) => await handler(caller, parameters, token), onStandby));
 
     /// <summary>The host's loop calls it when it is woken, and once a second. The check is raised while it has details.</summary>
     public void AddCheck(CheckKind kind, Func<IEnumerable<string>> findDetails) => Checks.Add((kind, findDetails));

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
@@ -40,12 +41,12 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
 
     public async ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
-        if (!features.Calls.TryGetValue(method, out var call))
+        if (!features.Calls.All.TryGetValue(method, out var call))
         {
             throw new ModuleCallException(-Errno.NotImplemented, $"unknown method '{method}'");
         }
 
-        if (!call.OnStandby && (agent.IsStandby || IsStandbyRun || run == RunnerStart.DescribingRun))
+        if (call.Effect >= CallEffect.Report && (agent.IsStandby || IsStandbyRun || run == RunnerStart.DescribingRun))
         {
             throw new ModuleCallException(
                 -Errno.TryAgain, $"'{method}' is not allowed on a standby manager or before the module is enabled");
@@ -80,31 +81,6 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
                 features.Notifications.GetValueOrDefault(method)?.Invoke(this, parameters); // A newer SDK may send others.
                 break;
         }
-    }
-
-    public void RequireDocument(string name)
-    {
-        if (!plugin.Capabilities.AllowsDocument(name))
-        {
-            if (DocumentNames.Suggest(name) is { } meant)
-            {
-                var problem = $"there is no document '{name}'; did you mean '{meant}'?";
-                agent.Account.CountDenied($"read '{name}'");
-                agent.Log.Write(LogLevel.Warning, "host", $"denied: {problem}");
-                throw new ModuleCallException(-Errno.AccessDenied, problem);
-            }
-
-            var entry = name.Split(' ', 2) is [("pg_stats" or "daemon_options") and var kind, _] ? kind : name;
-            throw Deny($"read '{name}'", $"\"documents\": [\"{entry}\"]");
-        }
-    }
-
-    public ModuleCallException Deny(string what, string add)
-    {
-        agent.Account.CountDenied(what);
-        agent.Log.Write(LogLevel.Warning, "host", $"denied: {what}; add {add} to \"capabilities\" in plugin.json if it should be allowed");
-        return new ModuleCallException(
-            -Errno.AccessDenied, $"module '{agent.Name}' may not {what}; add {add} to \"capabilities\" in its plugin.json");
     }
 
     private void WriteLog(JsonElement parameters)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Settings;
@@ -13,7 +14,6 @@ namespace MgrPlatform.Modules.Placement;
 /// <summary>OSD map calculations. They run in the host, where they are fast and shared by modules of every language.</summary>
 internal sealed class PlacementCalls(HostEnvironment env) : IHostFeature, IDisposable
 {
-    private const string ModelCapability = "placement";
     private const int MaxMoves = 10_000;
 
     // A search returns what it has found by this time, and the next one continues from there.
@@ -24,12 +24,12 @@ internal sealed class PlacementCalls(HostEnvironment env) : IHostFeature, IDispo
 
     public void Register(FeatureRegistry registry)
     {
-        registry.AddCall("get_placement", GetPlacementAsync, onStandby: true);
-        registry.AddCall("get_upmaps", GetUpmapsAsync, onStandby: true);
-        registry.AddCall("get_placement_model", GetModelAsync, onStandby: true);
-        registry.AddCall("get_what_if", WhatIfAsync, onStandby: true);
-        registry.AddCall("get_assessment", AssessAsync, onStandby: true);
-        registry.AddCall("get_fix_reviews", ReviewAsync, onStandby: true);
+        registry.Calls.Add("get_placement", CallEffect.Read, Needs.Document("osd_map"), GetPlacementAsync);
+        registry.Calls.Add("get_upmaps", CallEffect.Read, Needs.Document("osd_map"), GetUpmapsAsync);
+        registry.Calls.Add("get_placement_model", CallEffect.Read, Needs.Document("placement"), GetModelAsync);
+        registry.Calls.Add("get_what_if", CallEffect.Read, Needs.Document("placement"), WhatIfAsync);
+        registry.Calls.Add("get_assessment", CallEffect.Read, Needs.Document("placement"), AssessAsync);
+        registry.Calls.Add("get_fix_reviews", CallEffect.Read, Needs.Document("placement"), ReviewAsync);
     }
 
     public void Dispose() => _turn.Dispose();
@@ -37,7 +37,7 @@ internal sealed class PlacementCalls(HostEnvironment env) : IHostFeature, IDispo
     private async Task<Action<Utf8JsonWriter>?> GetPlacementAsync(
         ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var placement = RequirePlacement(caller);
+        var placement = RequirePlacement();
         var pool = Number(parameters, "pool");
         var seed = PgNumber(parameters, "seed");
         var draft = ChangeReader.Draft(parameters) with { Epoch = EpochOf(parameters) };
@@ -63,7 +63,7 @@ internal sealed class PlacementCalls(HostEnvironment env) : IHostFeature, IDispo
     private async Task<Action<Utf8JsonWriter>?> GetUpmapsAsync(
         ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var placement = RequirePlacement(caller);
+        var placement = RequirePlacement();
         if (!parameters.TryGetProperty("pools", out var given) || given.ValueKind != JsonValueKind.Array
             || given.EnumerateArray().Any(static pool => pool.ValueKind != JsonValueKind.String))
         {
@@ -107,7 +107,7 @@ internal sealed class PlacementCalls(HostEnvironment env) : IHostFeature, IDispo
     private async ValueTask<RpcReply> GetModelAsync(
         ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var placement = RequirePlacement(caller, ModelCapability);
+        var placement = RequirePlacement();
         await placement.PrepareModelAsync(cancellationToken);
         var error = await TryPrepareAsync("pg_stats", cancellationToken);
         return await WriteAsync(json => placement.Open(0).WriteModel(json, error), cancellationToken);
@@ -115,7 +115,7 @@ internal sealed class PlacementCalls(HostEnvironment env) : IHostFeature, IDispo
 
     private async ValueTask<RpcReply> AssessAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var placement = RequirePlacement(caller, ModelCapability);
+        var placement = RequirePlacement();
         var request = ChangeReader.Assessment(parameters);
         await placement.PrepareModelAsync(cancellationToken);
 
@@ -128,7 +128,7 @@ internal sealed class PlacementCalls(HostEnvironment env) : IHostFeature, IDispo
     // The module has just loaded the model, which has fetched the statistics or found that no manager has them.
     private async ValueTask<RpcReply> ReviewAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var placement = RequirePlacement(caller, ModelCapability);
+        var placement = RequirePlacement();
         var fixes = ChangeReader.Fixes(parameters);
         var isThorough = parameters.TryGetProperty("thorough", out var thorough) && thorough.ValueKind == JsonValueKind.True;
         await env.Backend.PrepareAsync("osd_metadata", cancellationToken);
@@ -151,7 +151,7 @@ internal sealed class PlacementCalls(HostEnvironment env) : IHostFeature, IDispo
 
     private async ValueTask<RpcReply> WhatIfAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var placement = RequirePlacement(caller, ModelCapability);
+        var placement = RequirePlacement();
         var change = ChangeReader.Change(parameters);
         var epoch = EpochOf(parameters);
         await env.Backend.PrepareAsync("pg_stats", cancellationToken);
@@ -161,11 +161,8 @@ internal sealed class PlacementCalls(HostEnvironment env) : IHostFeature, IDispo
     private Task<RpcReply> WriteAsync(Action<Utf8JsonWriter> write, CancellationToken cancellationToken) =>
         ComputeAsync(() => RpcReply.OfLargeValue("value", JsonBytes.Write(write)), cancellationToken);
 
-    private IPlacement RequirePlacement(ModuleCalls caller, string document = "osd_map")
-    {
-        caller.RequireDocument(document);
-        return env.Backend.Placement ?? throw new ModuleCallException(-Errno.NotSupported, "no OSD map is available");
-    }
+    private IPlacement RequirePlacement() =>
+        env.Backend.Placement ?? throw new ModuleCallException(-Errno.NotSupported, "no OSD map is available");
 
     private async Task<T> ComputeAsync<T>(Func<T> compute, CancellationToken cancellationToken)
     {

@@ -3,6 +3,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
@@ -18,12 +19,12 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
 
     public void Register(FeatureRegistry registry)
     {
-        registry.AddCall("set_health_checks", SetHealthChecks);
-        registry.AddCall("progress_update", UpdateProgress);
-        registry.AddCall("progress_complete", CompleteProgress);
-        registry.AddCall("progress_clear", (caller, _) => ClearProgress(caller));
-        registry.AddCall("cluster_log", WriteClusterLogAsync);
-        registry.AddCall("set_uri", SetUri);
+        registry.Calls.Add("set_health_checks", CallEffect.Report, Needs.Health, SetHealthChecks);
+        registry.Calls.Add("progress_update", CallEffect.Report, Needs.Progress, UpdateProgress);
+        registry.Calls.Add("progress_complete", CallEffect.Report, Needs.Progress, CompleteProgress);
+        registry.Calls.Add("progress_clear", CallEffect.Report, Needs.Progress, (caller, _) => ClearProgress(caller));
+        registry.Calls.Add("cluster_log", CallEffect.Report, Needs.ClusterLog, WriteClusterLogAsync);
+        registry.Calls.Add("set_uri", CallEffect.Report, Needs.Nothing, SetUri);
         registry.RunEnded += reports.Forget;
         registry.AddCheck(CheckKind.Limit, () =>
             from agent in modules.All
@@ -33,11 +34,6 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
 
     private Action<Utf8JsonWriter>? SetHealthChecks(ModuleCalls caller, JsonElement parameters)
     {
-        if (!caller.Plugin.Capabilities.Health)
-        {
-            throw caller.Deny("raise health checks", "\"health\": true");
-        }
-
         var checks = ImmutableSortedDictionary.CreateBuilder<string, HealthCheck>(StringComparer.Ordinal);
         var advice = ImmutableSortedDictionary.CreateBuilder<string, HealthAdvice>(StringComparer.Ordinal);
         foreach (var check in Required(parameters, "checks").EnumerateObject().Take(MaxChecks))
@@ -80,7 +76,6 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
 
     private Action<Utf8JsonWriter>? UpdateProgress(ModuleCalls caller, JsonElement parameters)
     {
-        RequireProgress(caller);
         var fraction = parameters.TryGetProperty("fraction", out var value) && value.ValueKind == JsonValueKind.Number
             ? value.GetDouble()
             : 0;
@@ -99,35 +94,20 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
 
     private Action<Utf8JsonWriter>? CompleteProgress(ModuleCalls caller, JsonElement parameters)
     {
-        RequireProgress(caller);
         reports.CompleteProgress(caller.Plugin.Name, Line(Text(parameters, "id")));
         return null;
     }
 
     private Action<Utf8JsonWriter>? ClearProgress(ModuleCalls caller)
     {
-        RequireProgress(caller);
         reports.ClearProgress(caller.Plugin.Name);
         return null;
-    }
-
-    private static void RequireProgress(ModuleCalls caller)
-    {
-        if (!caller.Plugin.Capabilities.Progress)
-        {
-            throw caller.Deny("report progress", "\"progress\": true");
-        }
     }
 
     /// <summary>Above the rate limit the response is delayed. That slows the module down, and loses none of its audit records.</summary>
     private async Task<Action<Utf8JsonWriter>?> WriteClusterLogAsync(
         ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        if (!caller.Plugin.Capabilities.ClusterLog)
-        {
-            throw caller.Deny("write to the cluster log", "\"cluster_log\": true");
-        }
-
         var level = OptionalText(parameters, "level") ?? "info";
         if (level is not ("debug" or "info" or "sec" or "warning" or "error"))
         {

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.Rpc;
@@ -13,47 +14,43 @@ using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 namespace MgrPlatform.Modules.Routes;
 
 /// <summary>Handles <c>call_route</c>. A request takes the path of a command, so a reload neither refuses nor drops it.</summary>
-internal sealed class RouteCalls(
-    HostEnvironment env, ModuleDirectory modules, ModuleModes modes, ActionTriggers triggers, ActionGate gate) : IHostFeature
+internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, ActionTriggers triggers, ActionGate gate) : IHostFeature
 {
     public void Register(FeatureRegistry registry)
     {
         registry.Sections.Add(RouteDeclaration.Section);
-        registry.AddCall("call_route", CallAsync);
+        registry.Calls.AddPlanned("call_route", CallEffect.Change, Needs.CallRoutes, Plan);
         registry.Request = async (parameters, cancellationToken) =>
         {
-            var reply = await ForwardAsync(sender: null, parameters, cancellationToken);
+            var request = new ForwardedRequest(parameters);
+            var reply = await ForwardAsync(sender: null, FindModule(request), request, parameters, static _ => { }, cancellationToken);
             return (reply.Status, reply.Body);
         };
     }
 
     /// <param name="caller">The module that forwards the request.</param>
-    private async ValueTask<RpcReply> CallAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
-    {
-        if (!caller.Plugin.Capabilities.CallRoutes)
-        {
-            throw caller.Deny("call the routes of modules", "\"call_routes\": true");
-        }
-
-        var reply = await ForwardAsync(caller, parameters, cancellationToken);
-        return new RpcReply(reply.Write);
-    }
-
-    private async Task<RouteReply> ForwardAsync(ModuleCalls? sender, JsonElement parameters, CancellationToken cancellationToken)
+    private CallPlan Plan(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var request = new ForwardedRequest(parameters);
-        if (modules.Find(request.Module) is not { } agent || !env.Backend.EnabledModules.Contains(agent.Name))
+        var agent = FindModule(request);
+        return new CallPlan.Route(request.Method == "GET", async guardWrite =>
         {
-            throw new ModuleCallException(
+            var reply = await ForwardAsync(caller, agent, request, parameters, guardWrite, cancellationToken);
+            return new RpcReply(reply.Write);
+        });
+    }
+
+    private ModuleAgent FindModule(ForwardedRequest request) =>
+        modules.Find(request.Module) is { } agent && env.Backend.EnabledModules.Contains(agent.Name)
+            ? agent
+            : throw new ModuleCallException(
                 -Errno.NotFound, $"there is no module '{CallParameters.Line(request.Module)}', or it is not enabled");
-        }
 
+    private async Task<RouteReply> ForwardAsync(
+        ModuleCalls? sender, ModuleAgent agent, ForwardedRequest request, JsonElement parameters, Action<string> guardWrite,
+        CancellationToken cancellationToken)
+    {
         var onlyReads = request.Method == "GET";
-        if (sender is not null && !onlyReads)
-        {
-            await sender.Changes.WaitForTurnAsync("calls a route", cancellationToken);
-        }
-
         return await agent.Gate.CallAsync(
             _ => onlyReads, SendAsync, () => throw new ModuleCallException(-Errno.TryAgain, agent.WhyUnavailable()), cancellationToken);
 
@@ -61,7 +58,7 @@ internal sealed class RouteCalls(
         {
             // Matched against the run that handles it: an upgrade may have changed the route's permission.
             var match = RouteMatch.Find(agent.Name, [.. run.Declarations.All<RouteDeclaration>()], request.Method, request.Path);
-            Authorize(sender?.Agent.Name, request, match.Route);
+            Authorize(request, match.Route, guardWrite);
             if (sender is not null)
             {
                 agent.ReceiveSecrets(sender.Agent, MessageTexts.Of(parameters));
@@ -76,7 +73,7 @@ internal sealed class RouteCalls(
         }
     }
 
-    private void Authorize(string? sender, ForwardedRequest request, RouteDeclaration route)
+    private static void Authorize(ForwardedRequest request, RouteDeclaration route, Action<string> guardWrite)
     {
         if (route.Permission == "r")
         {
@@ -89,12 +86,7 @@ internal sealed class RouteCalls(
             throw new ModuleCallException(-Errno.AccessDenied, $"{subject} needs write permission");
         }
 
-        if (sender is not null && modes.IsObserved(sender))
-        {
-            throw new ModuleCallException(
-                -Errno.PermissionDenied,
-                $"module '{sender}' is in observe mode, so it cannot call {subject}; to allow changes, run: {modes.ActCommand(sender)}");
-        }
+        guardWrite(subject);
     }
 
     /// <summary>The details of a failure go to the module's log, and not to the HTTP client.</summary>

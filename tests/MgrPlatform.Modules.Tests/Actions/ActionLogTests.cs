@@ -3,6 +3,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Guards;
 using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
 
-namespace MgrPlatform.Modules.Actions;
+namespace MgrPlatform.Modules.Guards;
 
 /// <summary>Decides whether a module's command or remote call may change something.</summary>
 internal static class ChangeRules

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
 
-namespace MgrPlatform.Modules.Actions;
+namespace MgrPlatform.Modules.Guards;
 
 /// <summary>A command as the action log and the audit log show it: on one line, of bounded length, and without secrets.</summary>
 /// <param name="HidesSomething">An error message about this command might repeat a secret.</param>

@@ -1,0 +1,102 @@
+using System.Diagnostics;
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Guards;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using Microsoft.Extensions.Logging;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Actions;
+
+/// <inheritdoc/>
+internal sealed class CallGuard(ActionGate gate, ModuleModes modes) : ICallGuard
+{
+    public void Require(ModuleCalls caller, JsonElement parameters, MissingCapability? missing)
+    {
+        if (missing is null)
+        {
+            return;
+        }
+
+        if (missing.Action is { } action)
+        {
+            gate.RecordDenied(caller, action, parameters, "the manifest does not allow it");
+        }
+
+        var agent = caller.Agent;
+        var advice = $"{missing.What}; add {missing.Entry} to \"capabilities\" in";
+        agent.Account.CountDenied(missing.What);
+        var line = missing.Problem ?? $"{advice} plugin.json if it should be allowed";
+        agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, $"denied: {line}");
+        throw new ModuleCallException(-Errno.AccessDenied, missing.Problem ?? $"module '{agent.Name}' may not {advice} its plugin.json");
+    }
+
+    public async Task<RpcReply> RunAsync(ModuleCalls caller, JsonElement parameters, CallPlan plan, CancellationToken cancellationToken)
+    {
+        switch (plan)
+        {
+            case CallPlan.Read read:
+                return await read.Run();
+            case CallPlan.Librados when gate.IsObserved(caller):
+                throw new ModuleCallException(
+                    -Errno.NotSupported,
+                    $"librados is not available in observe mode; to allow it, run: {modes.ActCommand(caller.Agent.Name)}");
+            case CallPlan.Librados librados:
+                return await librados.Run();
+            case CallPlan.OwnWrite write:
+                await caller.Changes.WriteAsync(write.Write, write.Size, cancellationToken);
+                return write.Result;
+            case CallPlan.OwnChange own:
+                await caller.Changes.WaitForTurnAsync(own.What, cancellationToken);
+                return await own.Run();
+            case CallPlan.Change { UnclassifiedPrefix: { } prefix } unclassified when gate.IsObserved(caller):
+                throw gate.RefuseUnclassified(caller, prefix, unclassified.Text, parameters);
+            case CallPlan.Change change:
+                return await change.Finish(gate.PassAsync(caller, change.Text, parameters, change.Send, cancellationToken));
+            case CallPlan.RemoteChange remote:
+                return await CallRemoteAsync(caller, parameters, remote, cancellationToken);
+            case CallPlan.Route route:
+                return await CallRouteAsync(caller, route, cancellationToken);
+            default:
+                throw new UnreachableException();
+        }
+    }
+
+    /// <summary>A call that is carried out is not recorded: the commands that it causes are, in the log of the called module.</summary>
+    private async Task<RpcReply> CallRemoteAsync(
+        ModuleCalls caller, JsonElement parameters, CallPlan.RemoteChange remote, CancellationToken cancellationToken)
+    {
+        // Most methods only read, and the old code must not be stopped for a read of a constructor that can still fail.
+        if (!gate.IsObserved(caller) && caller.Changes.Phase != RunPhase.Loading)
+        {
+            await caller.Changes.WaitForTurnAsync($"calls the module '{remote.Module}'", cancellationToken);
+        }
+
+        // The mode may have changed during that wait.
+        if (!gate.IsObserved(caller))
+        {
+            return await remote.Run();
+        }
+
+        gate.HoldBack(caller, ActionText.OfRemoteCall(remote.Module, remote.Method), parameters);
+        return new RpcReply(static writer => writer.WriteNull("value"));
+    }
+
+    private async Task<RpcReply> CallRouteAsync(ModuleCalls caller, CallPlan.Route route, CancellationToken cancellationToken)
+    {
+        if (!route.IsGet)
+        {
+            await caller.Changes.WaitForTurnAsync("calls a route", cancellationToken);
+        }
+
+        return await route.Run(subject =>
+        {
+            if (gate.IsObserved(caller))
+            {
+                throw gate.NotMade(caller.Agent.Name, $"it cannot call {subject}");
+            }
+        });
+    }
+}

@@ -1,0 +1,14 @@
+using System.Text.Json;
+using MgrPlatform.Modules.Guards;
+using MgrPlatform.Modules.Runtimes.Rpc;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>Applies the manifest, observe mode and the turn in a reload. <see cref="FeatureRegistry"/> wraps every call in it.</summary>
+internal interface ICallGuard
+{
+    /// <summary>Counts, logs and throws the denial, if there is one.</summary>
+    void Require(ModuleCalls caller, JsonElement parameters, MissingCapability? missing);
+
+    Task<RpcReply> RunAsync(ModuleCalls caller, JsonElement parameters, CallPlan plan, CancellationToken cancellationToken);
+}
