@@ -36,7 +36,7 @@ def csharp_table(levels: List[str], rules: List[Rule]) -> List[str]:
         rows.append(f"            {json.dumps(change)}),")
     return [
         f"// {NOTICE}",
-        "namespace MgrPlatform.PluginSdk.Testing.Levels;",
+        "namespace MgrPlatform;",
         "",
         "internal static class LevelTable",
         "{",
@@ -79,7 +79,7 @@ def generate() -> Dict[Path, List[str]]:
     rules = [Rule(name, level, **row) for level, rows in table.items() for name, row in rows.items()]
     return {
         SDK.parent / "src/MgrPlatform.Modules/Catalog/LevelRule.cs": csharp_names(rules),
-        SDK / "dotnet/MgrPlatform.PluginSdk.Testing/Levels/LevelTable.cs": csharp_table(list(table), rules),
+        SDK / "dotnet/source/Levels/LevelTable.cs": csharp_table(list(table), rules),
         SDK / "python/mgrp_runtime/testing/levels.py": python_table(list(table), rules),
         SDK.parent / "docs/reference/level-rules.md": page(rules),
     }

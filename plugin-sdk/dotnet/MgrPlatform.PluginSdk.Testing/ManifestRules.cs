@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
-using MgrPlatform.PluginSdk.Testing.Levels;
 
 namespace MgrPlatform.PluginSdk.Testing;
 

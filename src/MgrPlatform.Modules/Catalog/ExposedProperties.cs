@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Reflection.Metadata;
-using MgrPlatform.PluginSdk.Testing.Levels;
 
 namespace MgrPlatform.Modules.Catalog;
 

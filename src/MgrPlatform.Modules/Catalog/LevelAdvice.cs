@@ -1,5 +1,4 @@
 using MgrPlatform.Modules.Basics;
-using MgrPlatform.PluginSdk.Testing.Levels;
 
 namespace MgrPlatform.Modules.Catalog;
 

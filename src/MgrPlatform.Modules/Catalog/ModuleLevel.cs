@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MgrPlatform.PluginSdk.Testing.Levels;
 
 namespace MgrPlatform.Modules.Catalog;
 

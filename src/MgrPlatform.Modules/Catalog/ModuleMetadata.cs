@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Reflection.Metadata;
 using System.Reflection.Metadata.Ecma335;
-using MgrPlatform.PluginSdk.Testing.Levels;
 
 namespace MgrPlatform.Modules.Catalog;
 

@@ -1,7 +1,6 @@
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Storage;
-using MgrPlatform.PluginSdk.Testing.Levels;
 
 namespace MgrPlatform.Modules.Lifecycle;
 

@@ -4,7 +4,6 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Findings;
-using MgrPlatform.PluginSdk.Testing;
 using static MgrPlatform.Modules.Basics.DeclarationFields;
 
 namespace MgrPlatform.Modules.Routes;

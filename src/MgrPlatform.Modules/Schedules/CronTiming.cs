@@ -1,5 +1,3 @@
-using MgrPlatform.PluginSdk.Testing;
-
 namespace MgrPlatform.Modules.Schedules;
 
 /// <summary>A cron expression in a time zone.</summary>

@@ -4,7 +4,6 @@ using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Settings;
-using MgrPlatform.PluginSdk.Testing.Levels;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.DotNet;

@@ -1,8 +1,9 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Text.Json.Serialization;
+using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.PluginSdk.Testing.Levels;
+namespace MgrPlatform;
 
 /// <summary>What the metadata of a module's assembly shows about its level. None of its code is loaded.</summary>
 internal sealed class AssemblyFacts

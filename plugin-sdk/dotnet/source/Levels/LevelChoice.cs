@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 
-namespace MgrPlatform.PluginSdk.Testing.Levels;
+namespace MgrPlatform;
 
-/// <summary>Decides which level a module has. The host compiles this directory too, so that a test gets the manager's rules.</summary>
+/// <summary>Decides which level a module has. The host and the in-memory test host both compile this directory.</summary>
 /// <param name="IsAssumed">Nothing proves it, so the module may have been written for another level.</param>
 internal sealed partial record LevelChoice(string Name, string Reason, bool IsAssumed = false)
 {

@@ -1,6 +1,6 @@
-namespace MgrPlatform.PluginSdk.Testing;
+namespace MgrPlatform;
 
-/// <summary>Lets a route put a name with any letters into a URL in its response. The host compiles this file too.</summary>
+/// <summary>Lets a route put a name with any letters into a URL in its response.</summary>
 internal static class UrlHeaders
 {
     /// <summary>Percent-encodes what is not ASCII, if the header holds URLs.</summary>

@@ -1,9 +1,9 @@
 using Cronos;
 
-namespace MgrPlatform.PluginSdk.Testing;
+namespace MgrPlatform;
 
 /// <summary>
-/// A five-field cron expression in a time zone; the manager compiles this file too. Cronos only matches wall clock times here. Its own
+/// A five-field cron expression in a time zone. Cronos only matches wall clock times here. Its own
 /// handling of clock changes relies on <see cref="TimeZoneInfo.IsAmbiguousTime(DateTime)"/> and
 /// <see cref="TimeZoneInfo.IsInvalidTime"/>, which are wrong where daylight saving is negative, as in Europe/Dublin.
 /// </summary>

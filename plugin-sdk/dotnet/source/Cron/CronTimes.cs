@@ -2,9 +2,9 @@ using System.Security;
 using System.Text.RegularExpressions;
 using Cronos;
 
-namespace MgrPlatform.PluginSdk.Testing;
+namespace MgrPlatform;
 
-/// <summary>The times of a cron expression (plugin-sdk/protocol/cron-cases.json). The manager compiles this file too.</summary>
+/// <summary>The times of a cron expression (plugin-sdk/protocol/cron-cases.json).</summary>
 internal sealed partial class CronTimes
 {
     private const int DayOfMonth = 2;
