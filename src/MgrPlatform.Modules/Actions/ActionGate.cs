@@ -30,9 +30,7 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
     public async Task<CommandResult> PassAsync(
         ModuleCalls caller, ActionText text, JsonElement parameters, Func<Task<CommandResult>> send, CancellationToken cancellationToken)
     {
-        // Holding a constructor's command back stops the old code, which released modules expect to survive a failed load.
-        var isSentAtOnce = caller.Changes.Phase == RunPhase.Loading && caller.Plugin.Manifest is not { HasStoreVersion: true };
-        if (!IsObserved(caller) && !isSentAtOnce)
+        if (!IsObserved(caller) && !caller.Changes.ActsAtOnce)
         {
             await caller.Changes.WaitForTurnAsync("changes the cluster", cancellationToken);
         }

@@ -8,6 +8,7 @@ using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Settings;
@@ -34,7 +35,7 @@ internal sealed class ModuleCommands(
             ? CommandResult.Success(new ModuleSummary(features, sandboxes, modes, packages).Of(modules.NamedBy(request), env.Backend.Store))
             : Info(modules.NamedBy(request), request.Format));
         registry.AddCommand("module logs", request => Logs(modules.NamedBy(request), request));
-        registry.AddCommands("module reload", (request, token) => ReloadAsync(modules.NamedBy(request).Name, token));
+        registry.AddCommands("module reload", (request, token) => ReloadAsync(modules.NamedBy(request), request, token));
         registry.AddCommand(CommandDescriptions.Prefix, request => DescribeForModules(request.Caller));
     }
 
@@ -102,6 +103,11 @@ internal sealed class ModuleCommands(
         var data = StoreVersionRecord.Records.Find(env.Backend.Store, agent.Name);
         json["store_version"] = data.Exists ? data.Value?.Version : 1;
         json["store_migrating_from"] = data.Value?.MigratingFrom;
+        json["store_copies"] = new JsonArray([.. StoreCopyRecord.Of(env.Backend.Store, agent.Name).Copies.Select(Describe)]);
+        var readiness = Readiness.Of(env, agent.Name, agent);
+        var works = readiness.WorksAfter(env.Options.Restarts.ProvenAfter);
+        json["works"] = works;
+        json["not_working"] = works ? "" : readiness.Explain(agent.Name);
         if (agent.Plugin is { } plugin)
         {
             json["description"] = plugin.Manifest?.Description ?? "";
@@ -154,6 +160,14 @@ internal sealed class ModuleCommands(
     }
 
     private static JsonArray List(ImmutableArray<string> names) => new([.. names.Select(name => (JsonNode)name)]);
+
+    private static JsonObject Describe(StoreCopy copy) => new()
+    {
+        ["store_version"] = copy.StoreVersion,
+        ["keys"] = copy.Keys,
+        ["time"] = copy.Time.ToString("O", CultureInfo.InvariantCulture),
+        ["reason"] = copy.Reason,
+    };
 
     private JsonObject Describe(ModuleStatus status) => new()
     {
@@ -238,8 +252,26 @@ internal sealed class ModuleCommands(
         };
     }
 
-    private async Task<CommandResult> ReloadAsync(string module, CancellationToken cancellationToken)
+    private Task WaiveCopyAsync(ModuleAgent agent, CommandCaller caller, CancellationToken cancellationToken)
     {
+        var upgrade = new CommandPermission("", "module upgrade", ImmutableDictionary<string, string>.Empty, CommandPermission.Everything);
+        if (!caller.IsAllowed(upgrade))
+        {
+            throw new CommandException(Errno.AccessDenied, $"{caller.Entity} may not use --no-data-copy, which needs mgr 'allow *'");
+        }
+
+        agent.RefreshPlugin();
+        return new StoreCopies(env, agent.Name).WaiveAsync(agent.Plugin?.Manifest?.StoreVersion, cancellationToken);
+    }
+
+    private async Task<CommandResult> ReloadAsync(ModuleAgent named, CommandRequest request, CancellationToken cancellationToken)
+    {
+        if (request.Command["no_data_copy"]?.GetValue<bool>() == true)
+        {
+            await WaiveCopyAsync(named, request.Caller, cancellationToken);
+        }
+
+        var module = named.Name;
         var started = env.Clock();
         var problem = await plugins.ReloadAsync(module, cancellationToken);
         var agent = modules.Find(module);

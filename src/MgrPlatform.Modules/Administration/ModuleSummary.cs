@@ -7,6 +7,7 @@ using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Storage;
 using MgrPlatform.Modules.Supervision;
@@ -21,7 +22,8 @@ internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner san
         var status = agent.Status();
         var text = new StringBuilder();
         var data = ("Stored data:", DataVersion(store, agent.Name));
-        AppendRows(text, "", [.. Overview(agent, status), data, .. packages.Describe(agent.Name)]);
+        var copies = StoreCopyRecord.Of(store, agent.Name).Copies.Select(static (copy, index) => ($"Copy {index + 1}:", copy.Describe()));
+        AppendRows(text, "", [.. Overview(agent, status), data, .. copies, .. packages.Describe(agent.Name)]);
         if (agent.Plugin is { Problem: null } plugin)
         {
             AppendSection(text, "Capabilities", Capabilities(plugin.Capabilities));

@@ -5,6 +5,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
@@ -16,7 +17,7 @@ namespace MgrPlatform.Modules.Administration;
 /// <summary>What the cluster keeps for a module: <c>module options</c> and <c>module purge</c>.</summary>
 internal sealed class StoredSettings(
     HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleSecrets secrets, ActionLog actionLog,
-    EarlyInspection inspection) : IHostFeature
+    EarlyInspection inspection, PendingChanges changes) : IHostFeature
 {
     private static readonly string[] Columns = ["name", "type", "value", "default", "allowed", "description"];
 
@@ -63,6 +64,7 @@ internal sealed class StoredSettings(
         await actionLog.WhenSavedAsync(cancellationToken); // A write in progress would bring a page back.
         RequireDisabled(module);
         var what = DescribeData(module);
+        await new StoreCopies(env, module).PurgeAsync(cancellationToken);
         await PurgeSteps.DeleteRecordsAsync(env.Backend, features.Records, module, cancellationToken);
         actionLog.Forget(module);
         foreach (var option in KeysOf(module, env.Backend.Options.Keys))
@@ -91,6 +93,11 @@ internal sealed class StoredSettings(
     private async Task<bool> HasStoppedAsync(string module, CancellationToken cancellationToken)
     {
         RequireDisabled(module);
+        if (changes.IsBusy(module))
+        {
+            return false;
+        }
+
         if (modules.Find(module) is { } agent
             && (agent.State is ModuleState.Starting or ModuleState.Running or ModuleState.Draining || agent.Runs.Folders.Any()))
         {
@@ -108,7 +115,8 @@ internal sealed class StoredSettings(
         var jobs = UnfinishedJobs.Of(backend, module) is [_, ..] unfinished
             ? $", and {UnfinishedJobs.Describe(unfinished)} without any clean-up"
             : "";
-        return $"{options} option(s) and {KeysOf(module, backend.Store.Keys).Count} key(s) of module '{module}'{jobs}";
+        var copies = StoreCopyRecord.Of(backend.Store, module).Copies.Length > 0 ? ", with the copies of its store" : "";
+        return $"{options} option(s) and {KeysOf(module, backend.Store.Keys).Count} key(s) of module '{module}'{copies}{jobs}";
     }
 
     private static List<string> KeysOf(string module, IEnumerable<string> keys) =>

@@ -5,12 +5,14 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
 using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
 using static MgrPlatform.Modules.Basics.CallParameters;
 
 namespace MgrPlatform.Modules.Calls;
@@ -61,7 +63,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         var module = Text(parameters, "module");
         var name = Text(parameters, "name");
         var isHidden = module != caller.Agent.Name && secrets.IsSecret(module, modules.Find(module)?.Declarations, name);
-        var options = module == caller.Agent.Name ? secrets.GetOptions() : env.Backend.Options;
+        var options = module == caller.Agent.Name ? caller.Agent.OptionsFor(caller.Plugin) : env.Backend.Options;
         var value = isHidden ? null : options.GetValueOrDefault(StoreKey.Of(module, name));
         var type = modules.Find(module)?.Options?.Find(name)?.Type;
         return writer =>
@@ -104,12 +106,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         // A default in the new format would look like converted data to the migration. The constructor runs again after that.
         if (caller.Changes.Phase == RunPhase.Loading && StoreVersionRecord.FindMigration(env.Backend.Store, caller.Plugin) is not null)
         {
-            if (caller.DroppedKeys.Count >= MaxDroppedKeys)
-            {
-                throw new ModuleCallException(-Errno.TooLong, $"a module can write at most {MaxDroppedKeys} keys before its migration");
-            }
-
-            caller.DroppedKeys[key] = true;
+            DropBeforeMigration(caller, key);
             return CallPlan.Reply(default);
         }
 
@@ -121,10 +118,39 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
                 caller.Agent.Runs.Failures.Written.Add(caller.Plugin.Folder, key);
             }
 
+            if (caller.Changes.ActsAtOnce)
+            {
+                caller.LoadedState?.NoteOwnKey(stored, value);
+            }
+
             return env.Backend.SetStoreAsync(stored, value, CancellationToken.None);
         }
 
-        return new CallPlan.OwnWrite(WriteAsync, value?.Length ?? 0);
+        return new CallPlan.OwnWrite(WriteAsync);
+    }
+
+    /// <summary>Modules below level 0.9 rely on such a write being dropped. The others get an error, because it is not stored.</summary>
+    private static void DropBeforeMigration(ModuleCalls caller, string key)
+    {
+        if (caller.Level.Has(LevelRule.ExclusiveChanges))
+        {
+            throw new ModuleCallException(
+                -Errno.TryAgain,
+                $"'{key}' cannot be written before the stored data is migrated; write it in the migration step or in 'serve'");
+        }
+
+        if (caller.DroppedKeys.Count >= MaxDroppedKeys)
+        {
+            throw new ModuleCallException(-Errno.TooLong, $"a module can write at most {MaxDroppedKeys} keys before its migration");
+        }
+
+        if (caller.DroppedKeys.IsEmpty)
+        {
+            var line = $"what the module writes to its store before its migration is not stored, such as the key '{key}'";
+            caller.Agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, line);
+        }
+
+        caller.DroppedKeys[key] = true;
     }
 
     private CallPlan PlanOptionChange(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
@@ -140,6 +166,11 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             var stored = value;
             async Task WriteAsync()
             {
+                if (caller.Changes.ActsAtOnce && !localized)
+                {
+                    caller.LoadedState?.NoteOwnOption(StoreKey.Of(module, name), value);
+                }
+
                 stored = await SetOptionAsync(module, name, value, localized, isLoading, CancellationToken.None);
                 if (caller.Agent.Current is { } successor && successor.Number > caller.Run)
                 {
@@ -148,7 +179,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             }
 
             var result = new RpcReply(writer => writer.WriteString("value", stored));
-            return new CallPlan.OwnWrite(WriteAsync, name.Length + (value?.Length ?? 0), result);
+            return new CallPlan.OwnWrite(WriteAsync, result);
         }
 
         async Task<CommandResult> SendAsync()

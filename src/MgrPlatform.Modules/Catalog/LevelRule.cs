@@ -42,6 +42,6 @@ public static class LevelRule
     /// <summary>`ConfigureServices`, `ValidateOnStart` and JSON options apply, and `check` fails for an ignored convention.</summary>
     public const string CheckedConventions = "checked_conventions";
 
-    /// <summary>In a reload, the new code changes the cluster or its store only after the old code has exited.</summary>
+    /// <summary>A constructor acts only after the old code has exited, and cannot write to the store before a migration.</summary>
     public const string ExclusiveChanges = "exclusive_changes";
 }

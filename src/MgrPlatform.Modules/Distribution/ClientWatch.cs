@@ -18,6 +18,8 @@ internal sealed class ClientWatch : IAsyncDisposable
         _timer = time.CreateTimer(_ => Check(), null, Interval, Interval);
     }
 
+    public string Entity => _request.Caller.Entity;
+
     /// <summary>For downloads and waits. A change that has begun must not use it, so that it is never left half done.</summary>
     public CancellationToken Token => _source.Token;
 

@@ -2,34 +2,87 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Distribution;
 
-/// <summary>Waits until a new module can be used, so that the next line of a script may be one of its commands.</summary>
-internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands)
+/// <summary>Waits until a module works, so that the next line of a script may be one of its commands.</summary>
+internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands) : IHostFeature
 {
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+    private const int DefaultTimeoutSeconds = 120;
 
-    /// <returns>The module's status at that point, or when the wait times out.</returns>
-    public async Task<ModuleStatus?> WaitAsync(string module, CancellationToken cancellationToken)
+    /// <summary>A step that keeps writing is never killed, so the wait for it needs its own end.</summary>
+    private static readonly TimeSpan DataTimeout = TimeSpan.FromMinutes(15);
+
+    /// <summary>The monitors confirm <c>mgr module enable</c> a moment before the manager learns of it.</summary>
+    private static readonly TimeSpan EnableDelay = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+
+    public void Register(FeatureRegistry registry) => registry.AddCommands("module wait", WaitCommandAsync);
+
+    /// <param name="duration">How long the module must have been serving.</param>
+    /// <param name="timeout">The time in which its data is changed does not count.</param>
+    /// <returns>Its readiness when it works, when it has failed, or after the timeout.</returns>
+    public async Task<Readiness> WaitAsync(string module, TimeSpan duration, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        for (var end = env.Clock() + WaitTimeout; ; await Task.Delay(PollInterval, env.Time, cancellationToken))
+        var start = env.Clock();
+        var end = start + timeout;
+        if (modules.Find(module) is { } known)
         {
-            var status = modules.Find(module)?.Status();
-            if (env.Clock() > end
-                || status?.State is ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported
-                || (status?.State == ModuleState.Running && !IsMigrating(module) && await IsAnnouncedAsync(module, cancellationToken)))
+            await known.RequestAsync(new ModuleInput.Barrier(), cancellationToken); // A reload may be queued.
+        }
+
+        while (true)
+        {
+            var readiness = Readiness.Of(env, module, modules.Find(module));
+            var now = env.Clock();
+            end = readiness.IsChangingData && now - start < DataTimeout ? now + timeout : end;
+            var isDisabled = !env.Backend.EnabledModules.Contains(module) && now - start > EnableDelay;
+            if (readiness.HasFailed || isDisabled)
             {
-                return status;
+                return readiness with { HasFailed = true };
             }
+
+            if (now > end || (readiness.WorksAfter(duration) && await IsAnnouncedAsync(module, cancellationToken)))
+            {
+                return readiness;
+            }
+
+            await Task.Delay(PollInterval, env.Time, cancellationToken);
         }
     }
 
-    /// <summary>This includes the load that follows the migration step, because that load can still fail.</summary>
-    public bool IsMigrating(string module) => modules.Find(module) is { Plugin: { Manifest.StoreVersion: > 1 } plugin } agent
-        && (StoreChange.Of(env.Backend.Store, plugin).IsPending || agent.Current?.Phase is RunPhase.Migrating or RunPhase.Superseded);
+    private async Task<CommandResult> WaitCommandAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        // A manager that has just become active may still be fetching the package.
+        var module = $"{request.Command["module"]}";
+        if (!PackageRecords.Installations.Find(env.Backend.Store, module).Exists)
+        {
+            module = modules.NamedBy(request).Name;
+        }
+
+        var duration = Seconds(request, "seconds") ?? env.Options.Restarts.ProvenAfter;
+        var timeout = Seconds(request, "timeout") ?? (TimeSpan.FromSeconds(DefaultTimeoutSeconds) + duration);
+        await using var client = new ClientWatch(request, env.Time, cancellationToken);
+        try
+        {
+            var readiness = await WaitAsync(module, duration, timeout, client.Token);
+            return readiness switch
+            {
+                _ when readiness.WorksAfter(duration) => CommandResult.Success($"module '{module}' works\n"),
+                { HasFailed: true } => CommandResult.Failure(Errno.Invalid, readiness.Explain(module)),
+                _ => CommandResult.Failure(Errno.TimedOut, $"the wait timed out: {readiness.Explain(module)}"),
+            };
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return CommandResult.Failure(Errno.Canceled, "the command was cancelled because its client disconnected");
+        }
+    }
+
+    private static TimeSpan? Seconds(CommandRequest request, string name) =>
+        request.Command[name] is { } seconds ? TimeSpan.FromSeconds(seconds.GetValue<long>()) : null;
 
     /// <summary>Tools look commands up with the monitors, which learn them a moment later.</summary>
     private async Task<bool> IsAnnouncedAsync(string module, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
@@ -5,9 +6,11 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Distribution;
@@ -15,9 +18,11 @@ namespace MgrPlatform.Modules.Distribution;
 /// <summary>The steps that change a module's installed package. The caller holds the module's lock.</summary>
 internal sealed partial class PackageChanges(
     HostEnvironment env, ModuleDirectory modules, ModuleRegistry plugins, ModuleCommandTable commands, AgentFactory agents,
-    ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror)
+    ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, ChangePlanner planner, ModuleArrival arrival,
+    PackageOptions options)
 {
     private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     public PackageLocks Locks { get; } = new();
@@ -57,10 +62,19 @@ internal sealed partial class PackageChanges(
     }
 
     /// <summary>Loads the package once, without starting it, and checks that it has the code of the module's unfinished jobs.</summary>
-    public async Task<LoadResult> TryAsync(Plugin plugin, CancellationToken cancellationToken)
+    public async Task<LoadResult> TryAsync(Plugin plugin, PackageExtras extras, CancellationToken cancellationToken)
     {
         var module = plugin.Name;
         await using var trial = agents.Create(module, plugin);
+        trial.TrialChange = planner.Plan(module, package: null, extras);
+        if (extras.Data is { } copy)
+        {
+            // This also proves that the copy is whole, before the module is stopped for it.
+            var values = (await new StoreCopies(env, module).LoadAsync(copy, cancellationToken)).Values;
+            trial.TrialStore = KeySnapshot.Of(
+                values.Select(pair => KeyValuePair.Create(StoreKey.Of(module, pair.Key), Encoding.UTF8.GetString(pair.Value))));
+        }
+
         var result = await LoadResult.LoadAsync(trial, commands, cancellationToken);
         if (result.Problem is { } problem)
         {
@@ -83,7 +97,8 @@ internal sealed partial class PackageChanges(
 
     /// <summary>Commits the new record and reloads the module. If the old code keeps running, the old record is restored.</summary>
     /// <param name="isForced">The code may start on data of a later version.</param>
-    public async Task ChangeAsync(string module, Installation? old, Installation wanted, bool isForced, CancellationToken cancellationToken)
+    public async Task ChangeAsync(
+        string module, Installation? old, Installation wanted, PackageExtras extras, bool isForced, CancellationToken cancellationToken)
     {
         var agent = modules.Find(module);
         if (old?.Current.Sha256 != wanted.Current.Sha256)
@@ -94,8 +109,17 @@ internal sealed partial class PackageChanges(
 
         var replaced = agent?.Plugin;
         var wasRunning = agent?.Current?.Plugin;
-        await CommitIfTrustedAsync(module, wanted, cancellationToken);
-        var data = await CheckDataOrRestoreAsync(PluginOf(module, wanted.Current.Sha256), replaced, old, isForced, cancellationToken);
+        var undo = new Undo(old, planner.ReadValues(module, extras.Options));
+        await CommitIfTrustedAsync(module, wanted, extras, cancellationToken);
+        if (extras.Data is not null)
+        {
+            // This is not undone: the newer code would migrate the restored data, and its own data would be only a copy.
+            await plugins.FollowPackagesAsync(module, cancellationToken);
+            await SweepAsync(() => old?.Packages ?? [], cancellationToken);
+            return;
+        }
+
+        var data = await CheckDataOrRestoreAsync(PluginOf(module, wanted.Current.Sha256), replaced, undo, isForced, cancellationToken);
         var problem = await LoadAsync(data, cancellationToken);
 
         // Old code that runs is better than new code that does not, on the next manager too. A migration begins only after
@@ -112,7 +136,7 @@ internal sealed partial class PackageChanges(
                 await StoreVersionRecord.Records.PutAsync(env.Backend, module, data.Record.Value, cancellationToken);
             }
 
-            await RestoreAsync(module, old, cancellationToken);
+            await RestoreAsync(module, old, new PackageExtras(undo.Options), cancellationToken);
         }
 
         await SweepAsync(() => [.. old?.Packages ?? [], wanted.Current], cancellationToken);
@@ -124,13 +148,13 @@ internal sealed partial class PackageChanges(
 
     /// <summary>Like <see cref="ChangeAsync"/>, but the mode is stored first, so that no manager ever lets the new code act.</summary>
     public async Task ChangeObservedAsync(
-        string module, Installation? old, Installation wanted, bool isForced, CancellationToken cancellationToken)
+        string module, Installation? old, Installation wanted, PackageExtras extras, bool isForced, CancellationToken cancellationToken)
     {
         var wasObserved = modes.IsObserved(module);
         try
         {
             await modes.ObserveAsync(PluginOf(module, wanted.Current.Sha256), cancellationToken);
-            await ChangeAsync(module, old, wanted, isForced, cancellationToken);
+            await ChangeAsync(module, old, wanted, extras, isForced, cancellationToken);
         }
         catch (CommandException) when (!wasObserved)
         {
@@ -146,9 +170,9 @@ internal sealed partial class PackageChanges(
     }
 
     /// <summary>Commits a record that was in force before, or none, without checks, and reloads the module.</summary>
-    public async Task RestoreAsync(string module, Installation? installation, CancellationToken cancellationToken)
+    public async Task RestoreAsync(string module, Installation? installation, PackageExtras extras, CancellationToken cancellationToken)
     {
-        await store.CommitAsync(module, installation, cancellationToken);
+        await planner.CommitAsync(module, installation, extras, cancellationToken);
         await plugins.FollowPackagesAsync(module, cancellationToken);
     }
 
@@ -156,12 +180,13 @@ internal sealed partial class PackageChanges(
     /// <param name="plugin">The code that runs once <paramref name="wanted"/> is committed.</param>
     /// <exception cref="CommandException">The data is newer, and <paramref name="old"/> stays in force.</exception>
     public async Task ReturnToAsync(
-        Plugin plugin, Installation? old, Installation? wanted, bool isForced, CancellationToken cancellationToken)
+        Plugin plugin, Installation? old, Installation? wanted, PackageExtras extras, bool isForced, CancellationToken cancellationToken)
     {
         (await StoreChange.ReadAsync(env.Backend, plugin, cancellationToken)).Enforce(isForced);
         var replaced = modules.Find(plugin.Name)?.Plugin;
-        await store.CommitAsync(plugin.Name, wanted, cancellationToken);
-        await LoadAsync(await CheckDataOrRestoreAsync(plugin, replaced, old, isForced, cancellationToken), cancellationToken);
+        var undo = new Undo(old, planner.ReadValues(plugin.Name, extras.Options));
+        await planner.CommitAsync(plugin.Name, wanted, extras, cancellationToken);
+        await LoadAsync(await CheckDataOrRestoreAsync(plugin, replaced, undo, isForced, cancellationToken), cancellationToken);
     }
 
     /// <summary>Deletes these packages from the monitors, unless a record still refers to them.</summary>
@@ -177,32 +202,66 @@ internal sealed partial class PackageChanges(
         }
     }
 
-    /// <summary>Waits for an enabled module to start, and returns the end of a message about it.</summary>
-    public async Task<string> StateAsync(string module, bool isEnabled, CancellationToken cancellationToken)
+    /// <summary>Waits for an enabled module to work, and returns the end of a message about it.</summary>
+    /// <param name="isCaller">The module itself has sent the command, so its next run cannot start before the reply.</param>
+    public async Task<string> StateAsync(string module, bool isEnabled, bool isCaller, CancellationToken cancellationToken)
     {
         var mode = modes.IsObserved(module) ? " in observe mode" : "";
         if (!isEnabled && !env.Backend.EnabledModules.Contains(module))
         {
+            await planner.WaitAsync(module, static _ => true, cancellationToken);
             return env.Options.Hints.Adapt($"; 'ceph mgr module enable {module}' starts it{mode}");
         }
 
-        var arrival = new ModuleArrival(env, modules, commands);
-        var status = await arrival.WaitAsync(module, cancellationToken);
-        var isPartial = modules.Find(module) is { } agent && LoadResult.OfStart(agent, commands).HasRefusedCommands;
+        if (isCaller)
+        {
+            return $" and starts{mode} when this command has finished";
+        }
+
+        var readiness = await arrival.WaitAsync(module, options.ArrivalTime, ArrivalTimeout, cancellationToken);
+        var agent = modules.Find(module);
+        var isPartial = agent is not null && LoadResult.OfStart(agent, commands).HasRefusedCommands;
         var running = isPartial ? $"has started{mode}, but it has commands that cannot be called" : $"runs{mode}";
-        var state = status?.State == ModuleState.Running && !arrival.IsMigrating(module)
+        var reason = agent?.Status().Reason is { Length: > 0 } known ? known : readiness.Explain(module);
+        var state = readiness.WorksAfter(options.ArrivalTime)
             ? $" and {running}{NoteOnJobsWithoutCode(module)}"
-            : $"{mode} but is not running yet{ModuleAgent.Because(status?.Reason ?? "")}; see 'ceph module logs {module}'";
+            : $"{mode} but is not running yet{ModuleAgent.Because(reason)}; see 'ceph module logs {module}'";
         return env.Options.Hints.Adapt(state);
     }
 
-    /// <summary>That the package hides a directory, and how to return to it.</summary>
-    public string FindSourceNote(string module) =>
-        modules.Find(module)?.Situation.SourceNote is { Length: > 0 } note ? $"note: {note}" : "";
+    /// <summary>Waits for the module to work, and adds its state to the reply.</summary>
+    public async Task<PackageOutcome> ConcludeAsync(
+        PackageOutcome outcome, Plugin plugin, bool isEnabled, ClientWatch client, CancellationToken cancellationToken)
+    {
+        var module = plugin.Name;
+        var isCaller = client.Entity == $"mgr.{env.Backend.Identity.ManagerId}.{module}";
+        var state = await StateAsync(module, isEnabled, isCaller, cancellationToken);
+        var data = StoreChange.Of(env.Backend.Store, plugin);
+        var sourceNote = modules.Find(module)?.Situation.SourceNote is { Length: > 0 } note ? $"note: {note}" : "";
+        return outcome with
+        {
+            Summary = outcome.Summary + state,
+            Warnings = [.. outcome.Warnings, .. StandbyProblems.Find(env, module)],
+            Note = $"{outcome.Note}\n{sourceNote}".Trim(),
+            Failure = isCaller ? null : FindUnfinished(data),
+        };
+    }
+
+    private string? FindUnfinished(StoreChange data)
+    {
+        if (PendingChange.Find(env.Backend.Store, data.Plugin.Name) is { Data: not null })
+        {
+            return "the stored data has not been restored yet; the manager keeps trying, and 'ceph health detail' shows any obstacle";
+        }
+
+        return data.IsPending && env.Backend.EnabledModules.Contains(data.Plugin.Name)
+            ? $"the migration of the stored data to version {data.To} has not finished; it runs again if the module restarts"
+            : null;
+    }
 
     /// <summary>Checks the data again after the commit, because the replaced code may have begun a migration meanwhile.</summary>
     private async Task<StoreChange> CheckDataOrRestoreAsync(
-        Plugin plugin, Plugin? replaced, Installation? old, bool isForced, CancellationToken cancellationToken)
+        Plugin plugin, Plugin? replaced, Undo undo, bool isForced, CancellationToken cancellationToken)
     {
         var isOlder = replaced is not null && StoreVersionRecord.VersionOf(plugin) < StoreVersionRecord.VersionOf(replaced);
         var isSettled = !isOlder || await WaitForReplacedCodeAsync(plugin, cancellationToken);
@@ -212,7 +271,7 @@ internal sealed partial class PackageChanges(
             : new CommandException(Errno.Busy, $"{plugin.Name} is migrating its stored data, so nothing was changed; try again later");
         if (refusal is not null)
         {
-            await RestoreAsync(plugin.Name, old, cancellationToken);
+            await RestoreAsync(plugin.Name, undo.Installation, new PackageExtras(undo.Options), cancellationToken);
             throw refusal;
         }
 
@@ -268,14 +327,14 @@ internal sealed partial class PackageChanges(
             : "";
 
     /// <summary>Once <c>trust rm</c> has returned, no package that relies on that key is committed.</summary>
-    private async Task CommitIfTrustedAsync(string module, Installation wanted, CancellationToken cancellationToken)
+    private async Task CommitIfTrustedAsync(string module, Installation wanted, PackageExtras extras, CancellationToken cancellationToken)
     {
         try
         {
             using var locked = await Locks.Trust.EnterAsync(cancellationToken);
             Admit(await store.ReadAsync(cancellationToken), wanted.Current.Sha256);
             mirror.Have(module, wanted.Current.Sha256);
-            await store.CommitAsync(module, wanted, cancellationToken);
+            await planner.CommitAsync(module, wanted, extras, cancellationToken);
         }
         catch (CommandException error) when (error.Errno is Errno.PermissionDenied or Errno.Busy)
         {
@@ -290,4 +349,7 @@ internal sealed partial class PackageChanges(
     [LoggerMessage(
         EventId = 4042, Level = LogLevel.Warning, Message = "Cannot delete unused packages from the monitors: {Reason}")]
     private static partial void NotSwept(ILogger logger, string reason);
+
+    /// <summary>The record and the values of the options before a change.</summary>
+    private sealed record Undo(Installation? Installation, Dictionary<string, string?>? Options);
 }

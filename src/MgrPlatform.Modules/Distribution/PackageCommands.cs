@@ -11,10 +11,10 @@ using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Distribution;
 
-/// <summary><c>module install|upgrade|rollback|remove|search|index|trust</c>. Changes are written to the audit log.</summary>
+/// <summary><c>module install|upgrade|rollback|remove|search|index|trust|export|import</c>. Changes are written to the audit log.</summary>
 internal sealed class PackageCommands(
     HostEnvironment env, PackageOptions options, ModuleDirectory modules, PackageStore store, PackageMirror mirror,
-    PackageInstaller installer) : IHostFeature
+    PackageInstaller installer, StoreTransfer transfer) : IHostFeature
 {
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan OperationTimeout = TimeSpan.FromMinutes(20);
@@ -25,7 +25,7 @@ internal sealed class PackageCommands(
 
     public void Register(FeatureRegistry registry)
     {
-        foreach (var word in (string[])["install", "upgrade", "rollback", "remove", "search", "index", "trust"])
+        foreach (var word in (string[])["install", "upgrade", "rollback", "remove", "search", "index", "trust", "export", "import"])
         {
             registry.AddCommands($"module {word}", ExecuteAsync);
         }
@@ -42,6 +42,8 @@ internal sealed class PackageCommands(
             {
                 "module search" => await SearchAsync(request, client.Token),
                 "module trust ls" => ListTrust(request, await store.ReadAsync(client.Token)),
+                "module export" => await transfer.ExportAsync(
+                    Text(request, "module")!, (int?)request.Command["copy"]?.GetValue<long>(), client.Token),
                 _ when Flag(request, "dry_run") => await PreviewAsync(request, client.Token),
                 _ => await ChangeAndAuditAsync(request, client, limit.Token),
             };
@@ -72,11 +74,14 @@ internal sealed class PackageCommands(
         if (Flag(request, name) && request.Prefix == "module rollback" && !request.Caller.IsAllowed(upgrade))
         {
             throw new CommandException(
-                Errno.AccessDenied, $"{request.Caller.Entity} may not use --{name}; run the command with the ceph CLI");
+                Errno.AccessDenied, $"{request.Caller.Entity} may not use --{name.Replace('_', '-')}; run the command with the ceph CLI");
         }
 
         return Flag(request, name);
     }
+
+    private static DataOrder ReadDataOrder(CommandRequest request) =>
+        new(AdminFlag(request, "force"), AdminFlag(request, "restore_data"), AdminFlag(request, "no_data_copy"));
 
     private static CommandResult ListTrust(CommandRequest request, PackageRecords records)
     {
@@ -116,7 +121,9 @@ internal sealed class PackageCommands(
             "module install" or "module upgrade" =>
                 await installer.InstallAsync(await OrderAsync(request, client.Token), client, cancellationToken),
             "module rollback" => await installer.RollBackAsync(
-                Text(request, "module")!, AdminFlag(request, "grant"), AdminFlag(request, "force"), client, cancellationToken),
+                Text(request, "module")!, AdminFlag(request, "grant"), ReadDataOrder(request), client, cancellationToken),
+            "module import" => await transfer.ImportAsync(
+                Text(request, "module")!, request.Input, Flag(request, "no_data_copy"), client, cancellationToken),
             "module remove" => await RemoveAsync(Text(request, "module")!, AdminFlag(request, "force"), client, cancellationToken),
             "module index set" => new(await SetIndexAsync(PackageLocation.Parse(Text(request, "location")!), client, cancellationToken)),
             "module index rm" => new(await RemoveIndexAsync(cancellationToken)),
@@ -231,7 +238,8 @@ internal sealed class PackageCommands(
         {
             Version = named?.ElementAtOrDefault(1),
             Grants = AdminFlag(request, "grant"),
-            IsForced = AdminFlag(request, "force"),
+            Data = ReadDataOrder(request),
+            Options = PackageOptionList.Read(request),
             Observes = Flag(request, "observe"),
             WatchSeconds = (int?)request.Command["watch_seconds"]?.GetValue<long>() ?? options.UpgradeWatchSeconds,
         };

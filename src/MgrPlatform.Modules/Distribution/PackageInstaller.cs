@@ -4,7 +4,11 @@ using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Jobs;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
 
@@ -16,7 +20,7 @@ namespace MgrPlatform.Modules.Distribution;
 /// </summary>
 internal sealed class PackageInstaller(
     HostEnvironment env, ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, PackageChanges changes,
-    PackageReviewer reviewer, UpgradeWatch watch)
+    PackageReviewer reviewer, UpgradeWatch watch, ChangePlanner planner, ModuleSecrets secrets)
 {
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan WatchPollInterval = TimeSpan.FromMilliseconds(200);
@@ -51,7 +55,7 @@ internal sealed class PackageInstaller(
             throw failure;
         }
 
-        return await ConcludeAsync(outcome, changes.PluginOf(module, sha256), order.Enables, cancellationToken);
+        return await changes.ConcludeAsync(outcome, changes.PluginOf(module, sha256), order.Enables, client, cancellationToken);
     }
 
     /// <summary>Makes the checks of <see cref="InstallAsync"/>, but stores nothing and runs none of the package's code.</summary>
@@ -83,16 +87,31 @@ internal sealed class PackageInstaller(
         var level = changes.FindLevel(contents.Name, old);
         var data = await StoreChange.ReadAsync(env.Backend, changes.PluginOf(contents.Name, sha256).Keeping(level), cancellationToken);
         var replaced = old is null ? FindInPluginPaths(contents.Name) : changes.PluginOf(contents.Name, old.Current.Sha256);
+        StoreCopy? restored = null;
+        try
+        {
+            restored = planner.ChooseData(data, order.Data);
+            PackageOptionList.RefuseSecrets(order.Options, contents.Name, declarations: null, secrets);
+        }
+        catch (CommandException refusal)
+        {
+            review = review with { Refusal = review.Refusal ?? refusal };
+        }
+
         return new PackagePreview(
-            review with { Refusal = review.Refusal ?? data.FindRefusal(order.IsForced) },
+            review,
             $"{contents.Name} {contents.Version} {effect}{mode}{condition}",
             data,
             level,
-            HasData: replaced is { Problem: null } || env.Backend.Store.Below(StoreKey.PrefixOf(contents.Name)).Any());
+            HasData: replaced is { Problem: null } || env.Backend.Store.Below(StoreKey.PrefixOf(contents.Name)).Any())
+        {
+            SkipsCopy = order.Data.SkipsCopy,
+            Restored = restored,
+        };
     }
 
     public async Task<PackageOutcome> RollBackAsync(
-        string module, bool isGranted, bool isForced, ClientWatch client, CancellationToken cancellationToken)
+        string module, bool isGranted, DataOrder order, ClientWatch client, CancellationToken cancellationToken)
     {
         if ((await store.ReadAsync(client.Token)).Find(module)?.Previous is { } expected)
         {
@@ -103,11 +122,12 @@ internal sealed class PackageInstaller(
         Plugin plugin;
         using (await Locks.LockAsync(module, client.Token))
         {
+            await planner.RequireWholeDataAsync(module, client.Token);
             var records = await store.ReadAsync(client.Token);
             var old = records.Find(module) ?? throw NotInstalled(module);
             if (old.Previous is not { } previous)
             {
-                if (old.RolledBack && isForced)
+                if (old.RolledBack && order.IsForced)
                 {
                     await cache.EnsureAsync(module, old.Current, store, client.Token);
                     await TryFinishDowngradeAsync(changes.PluginOf(module, old.Current.Sha256), old, cancellationToken);
@@ -133,24 +153,29 @@ internal sealed class PackageInstaller(
             var review = reviewer.Review(records, module, previous.Sha256, old.Current);
             review.Enforce(isGranted);
             plugin = changes.PluginOf(module, previous);
-            (await StoreChange.ReadAsync(env.Backend, plugin, client.Token)).Enforce(isForced);
-            await changes.TryAsync(plugin, client.Token);
+            var restored = planner.ChooseData(await StoreChange.ReadAsync(env.Backend, plugin, client.Token), order);
+
+            // The earlier value of the option 'sandbox' may give more access.
+            var options = old.PreviousOptions?.Where(option => isGranted || option.Key != OperatorSandbox.OptionName).ToDictionary();
+            var extras = new PackageExtras(options, restored, order.SkipsCopy);
+            await changes.TryAsync(plugin, extras, client.Token);
             var note = PackagePreview.DescribeLevel(changes.FindLevel(module, old), plugin);
             client.ThrowIfGone();
             var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true);
-            await changes.ChangeAsync(module, old, wanted, isForced, cancellationToken);
+            await changes.ChangeAsync(module, old, wanted, extras, order.IsForced, cancellationToken);
             outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference)
             {
-                Note = note,
+                Note = Lines(note, DescribeRestored(extras), DescribeOptions(extras)),
             };
         }
 
-        return await ConcludeAsync(outcome, plugin, isEnabled: false, cancellationToken);
+        return await changes.ConcludeAsync(outcome, plugin, isEnabled: false, client, cancellationToken);
     }
 
     public async Task<string> RemoveAsync(string module, bool isForced, ClientWatch client, CancellationToken cancellationToken)
     {
         using var locked = await Locks.LockAsync(module, client.Token);
+        await planner.RequireWholeDataAsync(module, client.Token);
         var records = await store.ReadAsync(client.Token);
         var uncovered = FindInPluginPaths(module);
         var folder = uncovered?.Folder;
@@ -181,8 +206,8 @@ internal sealed class PackageInstaller(
 
         var old = PackageRecords.Installations.Find(env.Backend.Store, module).Value; // A damaged record can be removed too.
         await (uncovered is { Problem: null }
-            ? changes.ReturnToAsync(uncovered, old, wanted: null, isForced, cancellationToken)
-            : changes.RestoreAsync(module, null, cancellationToken));
+            ? changes.ReturnToAsync(uncovered, old, wanted: null, PackageExtras.None, isForced, cancellationToken)
+            : changes.RestoreAsync(module, null, PackageExtras.None, cancellationToken));
         await changes.SweepAsync(() => records.Find(module)!.Packages, cancellationToken);
         var outcome = folder is null ? "its options, keys and data are kept" : $"it is now loaded from {folder}";
         var warning = UnfinishedJobs.Of(env.Backend, module) is [_, ..] jobs
@@ -190,6 +215,15 @@ internal sealed class PackageInstaller(
             : "";
         return $"{module} is removed; {outcome}{warning}";
     }
+
+    private static string Lines(params string[] lines) => string.Join('\n', lines.Where(static line => line.Length > 0));
+
+    private static string DescribeRestored(PackageExtras extras) =>
+        extras.Data is { } copy ? $"note: the stored data is replaced with its copy ({copy.Describe()})" : "";
+
+    private static string DescribeOptions(PackageExtras extras) => extras.Options is { Count: > 0 } options
+        ? $"note: these options have their previous values again: {string.Join(", ", options.Keys.Order(StringComparer.Ordinal))}"
+        : "";
 
     private static CommandException NotInstalled(string module) =>
         new(Errno.NotFound, $"no package '{module}' is installed; install it with 'ceph module install'");
@@ -254,27 +288,10 @@ internal sealed class PackageInstaller(
         var data = await StoreChange.ReadAsync(env.Backend, plugin, cancellationToken);
         if (data.IsDowngrade)
         {
-            await changes.ReturnToAsync(plugin, installed, installed, isForced: true, cancellationToken);
+            await changes.ReturnToAsync(plugin, installed, installed, PackageExtras.None, isForced: true, cancellationToken);
         }
 
         return data.IsDowngrade;
-    }
-
-    /// <summary>Waits for the module to start, and adds its state to the reply.</summary>
-    private async Task<PackageOutcome> ConcludeAsync(
-        PackageOutcome outcome, Plugin plugin, bool isEnabled, CancellationToken cancellationToken)
-    {
-        var module = plugin.Name;
-        outcome = outcome with { Summary = outcome.Summary + await changes.StateAsync(module, isEnabled, cancellationToken) };
-        var data = StoreChange.Of(env.Backend.Store, plugin);
-        return outcome with
-        {
-            Warnings = [.. outcome.Warnings, .. StandbyProblems.Find(env, module)],
-            Note = $"{outcome.Note}\n{changes.FindSourceNote(module)}".Trim(),
-            Failure = data.IsPending && env.Backend.EnabledModules.Contains(module)
-                ? $"the migration of the stored data to version {data.To} has not finished; it runs again if the module restarts"
-                : null,
-        };
     }
 
     private async Task<(PackageContents Contents, string Sha256)> FetchAsync(PackageOrder order, CancellationToken cancellationToken)
@@ -350,6 +367,8 @@ internal sealed class PackageInstaller(
     private async Task<(PackageOutcome Outcome, Installation Installed)> InstallLockedAsync(
         PackageOrder order, PackageContents contents, string sha256, ClientWatch client, CancellationToken cancellationToken)
     {
+        await planner.RequireWholeDataAsync(contents.Name, client.Token);
+
         // Read again: the module and the trusted keys may have changed during the download.
         var records = await store.ReadAsync(client.Token);
         var signed = changes.Admit(records, sha256);
@@ -359,9 +378,15 @@ internal sealed class PackageInstaller(
         review.Enforce(order.Grants);
         var level = changes.FindLevel(module, old);
         var plugin = changes.PluginOf(module, sha256).Keeping(level);
-        (await StoreChange.ReadAsync(env.Backend, plugin, client.Token)).Enforce(order.IsForced);
-        var loaded = await changes.TryAsync(plugin, client.Token);
+        var data = await StoreChange.ReadAsync(env.Backend, plugin, client.Token);
+        var extras = new PackageExtras(order.Options, planner.ChooseData(data, order.Data), order.Data.SkipsCopy);
+        var loaded = await changes.TryAsync(plugin, extras, client.Token);
+        extras = extras with { Options = FindChangedOptions(order, plugin, loaded, isSame) };
         client.ThrowIfGone();
+        if (data.To > data.From)
+        {
+            await new StoreCopies(env, module).WaiveAsync(order.Data.SkipsCopy ? data.To : null, cancellationToken);
+        }
 
         // An identical package is stored again too, which restores lost chunks and updates a changed URL.
         var package = new StoredPackage(contents.Version, sha256, Level: plugin.KeptLevel);
@@ -370,10 +395,13 @@ internal sealed class PackageInstaller(
             : await store.UploadAsync(package, await File.ReadAllBytesAsync(cache.ArchiveOf(sha256), cancellationToken), cancellationToken);
         var wanted = isSame
             ? old! with { Current = package }
-            : new Installation(Installation.CurrentFormat, package, old?.Current, Watch: NewWatch(order, module, old));
+            : new Installation(Installation.CurrentFormat, package, old?.Current, Watch: NewWatch(order, module, old, extras))
+            {
+                PreviousOptions = old is null ? null : planner.ReadValues(module, extras.Options),
+            };
         await (order.Observes
-            ? changes.ChangeObservedAsync(module, old, wanted, order.IsForced, cancellationToken)
-            : changes.ChangeAsync(module, old, wanted, order.IsForced, cancellationToken));
+            ? changes.ChangeObservedAsync(module, old, wanted, extras, order.Data.IsForced, cancellationToken)
+            : changes.ChangeAsync(module, old, wanted, extras, order.Data.IsForced, cancellationToken));
         if (order.Enables)
         {
             await store.SetEnabledAsync(module, isEnabled: true, cancellationToken);
@@ -396,17 +424,35 @@ internal sealed class PackageInstaller(
         var outcome = new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference)
         {
             Errors = loaded.Errors,
-            Note = PackagePreview.DescribeLevel(level, plugin),
+            Note = Lines(PackagePreview.DescribeLevel(level, plugin), DescribeRestored(extras)),
             Warnings = [.. loaded.Declarations.LostCommands.Except(loaded.Errors)],
         };
         return (outcome, wanted);
     }
 
-    private PendingWatch? NewWatch(PackageOrder order, string module, Installation? old) =>
-        old is not null && order.WatchSeconds > 0 && env.Backend.EnabledModules.Contains(module)
+    /// <param name="isSame">This version is installed already, perhaps by this very command before a failover.</param>
+    private Dictionary<string, string?> FindChangedOptions(PackageOrder order, Plugin plugin, LoadResult loaded, bool isSame)
+    {
+        var module = plugin.Name;
+        PackageOptionList.RefuseSecrets(order.Options, module, loaded.Declarations, secrets);
+        var wanted = PackageOptionList.Validate(order.Options, module, loaded.Declarations);
+        var current = planner.ReadValues(module, wanted);
+        var changed = wanted.Where(option => current![option.Key] != option.Value).ToDictionary();
+        return isSame && changed.Keys.FirstOrDefault() is { } name
+            ? throw new CommandException(
+                Errno.Exists,
+                $"{module} {plugin.Version} is installed already, and its option '{name}' has another value; "
+                    + $"change it with 'ceph config set mgr mgr/{module}/{name} VALUE'")
+            : changed;
+    }
+
+    /// <summary>A return to a copy is not watched: undoing it would migrate that copy, and not restore the newer data.</summary>
+    private PendingWatch? NewWatch(PackageOrder order, string module, Installation? old, PackageExtras extras) =>
+        old is not null && order.WatchSeconds > 0 && env.Backend.EnabledModules.Contains(module) && extras.Data is null
             ? new PendingWatch(RandomNumberGenerator.GetHexString(16, lowercase: true), order.WatchSeconds, old.Previous, old.RolledBack)
             {
                 FailingSchedules = string.Join(' ', watch.FindFailingWork(module)),
+                OlderOptions = old.PreviousOptions,
             }
             : null;
 }

@@ -120,7 +120,7 @@ internal sealed partial class PackageMirror(
 
     private bool IsDropped(Plugin plugin)
     {
-        var sha256 = Path.GetFileName(Path.GetDirectoryName(plugin.Folder)) ?? "";
+        var sha256 = Installation.ChecksumOf(plugin.Folder);
         return plugin.Folder == cache.FolderOf(sha256, plugin.Name)
             && PackageRecords.Installations.Find(env.Backend.Store, plugin.Name).Value is { } installation
             && !MayRun(installation, sha256);
@@ -135,7 +135,7 @@ internal sealed partial class PackageMirror(
             [
                 .. _wanted.Values.SelectMany(static wanted => wanted.Packages).Select(static package => package.Sha256),
                 .. _present.Values,
-                .. foldersInUse.Select(static folder => Path.GetFileName(Path.GetDirectoryName(folder)) ?? ""),
+                .. foldersInUse.Select(Installation.ChecksumOf),
             ];
             if (_holds > 0 || _kept?.SetEquals(kept) == true || !_fetches.Values.All(static fetch => fetch.Work.IsCompleted))
             {

@@ -10,4 +10,7 @@ public sealed record PackageOptions
 
     /// <summary>How long a new version is watched after an upgrade by default.</summary>
     public int UpgradeWatchSeconds { get; init; } = 5;
+
+    /// <summary>How long a module must have served before a package command reports that it runs.</summary>
+    public TimeSpan ArrivalTime { get; init; } = TimeSpan.FromSeconds(1);
 }

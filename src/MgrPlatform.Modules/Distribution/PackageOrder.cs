@@ -13,8 +13,10 @@ internal sealed record PackageOrder(string? Module, ReadOnlyMemory<byte> Input, 
     /// <summary>The operator allows wider capabilities and a wider sandbox.</summary>
     public bool Grants { get; init; }
 
-    /// <summary>The operator allows code whose <c>store_version</c> is lower than that of the stored data.</summary>
-    public bool IsForced { get; init; }
+    public DataOrder Data { get; init; }
+
+    /// <summary>The options that arrive with the package. A null value removes the option.</summary>
+    public Dictionary<string, string?> Options { get; init; } = [];
 
     /// <summary>The module is put into observe mode before it starts.</summary>
     public bool Observes { get; init; }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle.Data;
 
 namespace MgrPlatform.Modules.Distribution;
 
@@ -9,6 +10,12 @@ namespace MgrPlatform.Modules.Distribution;
 /// <param name="HasData">The module has code or stored keys. The keys may be left from a package that was removed.</param>
 internal sealed record PackagePreview(PackageReview Review, string Effect, StoreChange Data, string? Level, bool HasData)
 {
+    public bool SkipsCopy { get; init; }
+
+    /// <summary>The copy that would replace the data.</summary>
+    public StoreCopy? Restored { get; init; }
+
+    /// <summary>A plain rollback cannot undo it. Scripts use this to find the upgrades that migrate data.</summary>
     private bool IsIrreversible => Data.To > Data.From && HasData;
 
     /// <returns>An empty string if the level stays.</returns>
@@ -20,6 +27,7 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, Store
         var json = Review.Report.ToJson();
         json["needs_grant"] = Review.NeedsGrant;
         json["irreversible"] = IsIrreversible;
+        json["data_copy"] = IsIrreversible && !SkipsCopy;
         json["store_version"] = new JsonObject { ["from"] = Data.From, ["to"] = Data.To };
         json["level"] = new JsonObject { ["from"] = Level, ["to"] = Data.Plugin.Level.Name };
         return json;
@@ -36,11 +44,17 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, Store
     {
         if (IsIrreversible)
         {
-            yield return $"warning: this changes the stored data from version {Data.From} to {Data.To}, which cannot be undone; "
-                + "older code will not start on it";
+            var wayBack = SkipsCopy
+                ? "which cannot be undone; older code will not start on it"
+                : "after making a copy; older code starts again only if a rollback with --restore-data restores that copy";
+            yield return $"warning: this changes the stored data from version {Data.From} to {Data.To}, {wayBack}";
         }
 
-        if (Data.IsDowngrade)
+        if (Restored is not null)
+        {
+            yield return $"warning: this replaces the stored data with its copy ({Restored.Describe()})";
+        }
+        else if (Data.IsDowngrade)
         {
             yield return $"warning: {Data.Conflict}; --force does not convert the data";
         }

@@ -58,11 +58,15 @@ internal sealed partial class StandbyYield(
         {
             Begin(ReportDiskAsync);
         }
-        else if (now - _troubleSince >= GracePeriod && !HasYieldedRecently() && versions.Standbys().Any(CanTakeOver))
+        else if (now - _troubleSince >= GracePeriod && !HasYieldedRecently() && versions.Standbys().Any(CanTakeOver)
+            && env.Backend.EnabledModules.Where(IsDown).Select(FindTrouble).OfType<string>().FirstOrDefault() is { } cause)
         {
-            Begin(() => YieldAsync(trouble!));
+            Begin(() => YieldAsync(cause));
         }
     }
+
+    /// <summary>A module stays blocked until it works, but the attempt that is running now may be the one that does.</summary>
+    private bool IsDown(string module) => modules.Find(module)?.Current is null;
 
     private string? FindTrouble(string module)
     {

@@ -22,7 +22,7 @@ internal sealed record StoreChange(Plugin Plugin, Stored<StoreVersionRecord> Rec
 
     /// <summary>The record after a forced downgrade. Data that never reached the lower version still needs that migration.</summary>
     public StoreVersionRecord Lowered =>
-        Record.Value! with { Version = To, MigratingFrom = Record.Value.MigratingFrom < To ? Record.Value.MigratingFrom : null };
+        new(StoreVersionRecord.CurrentFormat, To, Record.Value!.MigratingFrom < To ? Record.Value.MigratingFrom : null);
 
     private string Code => Plugin.Version is "" ? Plugin.Folder : $"{Plugin.Name} {Plugin.Version}";
 

@@ -2,6 +2,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Settings;
@@ -152,10 +153,12 @@ internal sealed partial class UpgradeWatch(
             }
 
             // The time counts from the start of the new 'serve', which waits for the old run to exit. A disabled module cannot fail.
-            var isServing = agent?.Current is { IsOpen: true } run && run.Plugin.Folder == folder;
+            var readiness = Readiness.Of(env, entry.Module, agent);
             var isHeldBack = agent is not null && features.BackgroundWork.Exists(work => work.IsHeldBack(agent));
             var now = env.Clock();
-            since = (isServing && !isHeldBack) || !env.Backend.EnabledModules.Contains(entry.Module) ? since ?? now : null;
+            var isServing = readiness.ServingFor is not null && !isHeldBack;
+            end = readiness.IsChangingData ? now + StartTimeout + duration : end; // A step that makes no progress fails by itself.
+            since = isServing || !env.Backend.EnabledModules.Contains(entry.Module) ? since ?? now : null;
             if (now - since >= duration)
             {
                 return new Observation(Failure: null);
@@ -233,32 +236,70 @@ internal sealed partial class UpgradeWatch(
         }
 
         var plugin = changes.PluginOf(module, previous.Sha256);
-        if ((await StoreChange.ReadAsync(env.Backend, plugin, stopping)).Conflict is { } conflict)
+        var data = await StoreChange.ReadAsync(env.Backend, plugin, stopping);
+        var copies = new StoreCopies(env, module);
+        var copy = data.IsDowngrade && plugin.Problem is null && copies.BeforeMigration?.StoreVersion <= data.To
+            ? copies.BeforeMigration
+            : null;
+
+        // Only an operator may give up what the new version has stored since its migration.
+        var isLossless = copy is not null && (copies.IsMigrationUnfinished || copies.IsUnchangedSinceMigration());
+        if (data.Conflict is { } conflict && !(isLossless && await IsWholeAsync(copies, copy!)))
         {
             await KeepAsync(module, record);
             var cause = plugin.Problem is null ? conflict : $"this manager cannot read the store_version of {previous.Version}";
+            var remedy = copy is not null && !isLossless
+                ? $"--restore-data', which sets aside what {entry.Version} has stored since its migration"
+                : $"--force' if {previous.Version} can read the data";
             var news = env.Options.Hints.Adapt(
-                $"it was not rolled back, because {cause}; upgrade to a corrected version, "
-                    + $"or run 'ceph module rollback {module} --force' if {previous.Version} can read the data");
+                $"it was not rolled back, because {cause}; upgrade to a corrected version, or run 'ceph module rollback {module} {remedy}");
             Report(module, $"{module} {entry.Version} failed after the upgrade: {reason}; {news}");
             return new CommandException(Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{news}");
         }
 
-        // If a migration begins just now, this throws and keeps the watch, whose next attempt finds the conflict above.
-        var restored = new Installation(Installation.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack);
-        var leftovers = DescribeLeftovers(entry); // Before the restored code writes keys of its own.
-        await changes.ReturnToAsync(plugin, record, restored, isForced: false, stopping);
+        var restored = new Installation(Installation.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack)
+        {
+            PreviousOptions = entry.Watch.OlderOptions,
+        };
+        var extras = new PackageExtras(record.PreviousOptions, copy);
+        string? leftovers = null;
+        if (copy is not null)
+        {
+            await changes.RestoreAsync(module, restored, extras, stopping);
+        }
+        else
+        {
+            // If a migration begins just now, this throws and keeps the watch, whose next attempt finds the copy.
+            leftovers = DescribeLeftovers(entry); // Before the restored code writes keys of its own.
+            await changes.ReturnToAsync(plugin, record, restored, extras, isForced: false, stopping);
+            leftovers = DescribeLeftovers(entry) ?? leftovers; // Its shutdown may have written more.
+        }
+
         Report(module, $"{module} {entry.Version} failed after the upgrade, so it was rolled back to {previous.Version}: {reason}");
-        leftovers = DescribeLeftovers(entry) ?? leftovers; // Its shutdown may have written more.
         if (leftovers is not null)
         {
             Report(module, leftovers);
         }
 
         await changes.SweepAsync(() => record.Packages, stopping);
-        var state = await changes.StateAsync(module, isEnabled: false, stopping);
-        var outcome = $"{module} {previous.Version} was restored{state}" + (leftovers is null ? "" : $"\nwarning: {leftovers}");
+        var state = await changes.StateAsync(module, isEnabled: false, isCaller: false, stopping);
+        var withData = copy is null ? "" : " with its data";
+        var outcome = $"{module} {previous.Version} was restored{withData}{state}" + (leftovers is null ? "" : $"\nwarning: {leftovers}");
         return new CommandException(Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{outcome}");
+    }
+
+    /// <summary>A copy that someone has deleted or damaged would leave the module without any usable data.</summary>
+    private async Task<bool> IsWholeAsync(StoreCopies copies, StoreCopy copy)
+    {
+        try
+        {
+            await copies.LoadAsync(copy, stopping);
+            return true;
+        }
+        catch (CommandException error) when (error.Errno is Errno.NotFound or Errno.InputOutput)
+        {
+            return false;
+        }
     }
 
     private string? DescribeLeftovers(Entry entry) =>

@@ -19,8 +19,7 @@ internal abstract record CallPlan(CallEffect Effect)
 
     /// <summary>A write to the module's store or options. In a constructor it is deferred, and the reply is sent first.</summary>
     /// <param name="Write">It must not be cancellable, because the next run needs to know when it is over.</param>
-    /// <param name="Size">In characters.</param>
-    public sealed record OwnWrite(Func<Task> Write, int Size, RpcReply Result = default) : CallPlan(CallEffect.OwnData);
+    public sealed record OwnWrite(Func<Task> Write, RpcReply Result = default) : CallPlan(CallEffect.OwnData);
 
     /// <summary>A change of the module's own data that cannot be deferred.</summary>
     /// <param name="What">Completes the sentence "The module …".</param>

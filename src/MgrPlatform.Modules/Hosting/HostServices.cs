@@ -10,6 +10,7 @@ using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Documents;
 using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Metrics;
 using MgrPlatform.Modules.Placement;
 using MgrPlatform.Modules.Processes;
@@ -60,12 +61,15 @@ public static class HostServices
         .AddScoped(static s => new ModuleRuntimes(
             s.Get<HostEnvironment>(), s.Get<RunFolder>(), s.Get<SharedGroup>(), s.Get<BuildInputs>()))
         .AddScoped(static s => new RunLauncher(
-            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleSecrets>(), s.Get<Func<RunnerStart, IRuntime>>()))
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<Func<RunnerStart, IRuntime>>()))
         .AddScoped(static s => new LogRouter(s.Get<HostEnvironment>()))
         .AddScoped(static s => new AgentFactory(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleCommandTable>(), s.Get<CallerSessions>(),
             s.Get<ModuleSecrets>(), s.Get<SandboxPlanner>(), s.Get<RunLauncher>(), s.Get<LogRouter>(), s.Get<ModuleClients>(),
-            s.Get<ModuleDirectory>()))
+            s.Get<ModuleDirectory>(), s.Get<PendingChanges>()))
+        .AddScoped(static s => new PendingChanges(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<HostSignals>()))
+        .AddFeature(static s => new ChangeFollower(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<PendingChanges>()))
         .AddFeature(static s => new ModuleClients(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddFeature(static s => new WarmRefresh(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddFeature(static s => new ManifestRecorder(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<HostSignals>()))
@@ -142,10 +146,15 @@ public static class HostServices
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<SandboxPlanner>(), s.Get<PackageCache>()))
         .AddScoped(static s => new PackageChanges(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<ModuleCommandTable>(),
-            s.Get<AgentFactory>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>()))
+            s.Get<AgentFactory>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
+            s.Get<ChangePlanner>(), s.Get<ModuleArrival>(), s.Get<PackageOptions>()))
+        .AddScoped(static s => new ChangePlanner(s.Get<HostEnvironment>(), s.Get<PackageStore>(), s.Get<PendingChanges>()))
+        .AddScoped(static s => new StoreTransfer(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageChanges>(), s.Get<ChangePlanner>()))
+        .AddFeature(static s => new ModuleArrival(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>()))
         .AddScoped(static s => new PackageInstaller(
             s.Get<HostEnvironment>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
-            s.Get<PackageChanges>(), s.Get<PackageReviewer>(), s.Get<UpgradeWatch>()))
+            s.Get<PackageChanges>(), s.Get<PackageReviewer>(), s.Get<UpgradeWatch>(), s.Get<ChangePlanner>(), s.Get<ModuleSecrets>()))
         .AddFeature(static s => new RequiredModules(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>()))
         .AddFeature(static s => new PackageMirror(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<IPackageFiles>(), s.Get<HostSignals>()))
@@ -160,7 +169,7 @@ public static class HostServices
             s.Get<HostSignals>().Stopping))
         .AddFeature(static s => new PackageCommands(
             s.Get<HostEnvironment>(), s.Get<PackageOptions>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageMirror>(),
-            s.Get<PackageInstaller>()));
+            s.Get<PackageInstaller>(), s.Get<StoreTransfer>()));
 
     private static IServiceCollection AddSupervision(this IServiceCollection services) => services
         .AddFeature(static s => new SandboxWatch(
@@ -186,7 +195,7 @@ public static class HostServices
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<EarlyInspection>()))
         .AddFeature(static s => new StoredSettings(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<ActionLog>(),
-            s.Get<EarlyInspection>()))
+            s.Get<EarlyInspection>(), s.Get<PendingChanges>()))
         .AddFeature(static s => new FeaturesDocument(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>(), s.Get<ModuleModes>()));
 

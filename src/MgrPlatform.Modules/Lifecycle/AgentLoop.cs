@@ -199,7 +199,10 @@ internal sealed partial class AgentLoop
                 Runs.Kill(kill);
                 break;
             case ModuleEffect.ArmBackoff backoff:
-                Runs.Arm(backoff);
+                Runs.PostLater(new ModuleInput.BackoffElapsed(backoff.Number), backoff.Delay);
+                break;
+            case ModuleEffect.ArmProbation probation:
+                Runs.PostLater(new ModuleInput.RunProven(probation.Run), probation.Delay);
                 break;
             case ModuleEffect.Hold held when Runs.TryFind(held.Run, out var run):
                 _held = run;

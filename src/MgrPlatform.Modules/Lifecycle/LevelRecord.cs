@@ -11,7 +11,8 @@ internal sealed record LevelRecord(int Format, string StoredJson)
 {
     public const string Remedy = "restore the key, or remove it if the module's level has never changed";
 
-    private const int CurrentFormat = 1;
+    public const int CurrentFormat = 1;
+
     private const string Plain = "plain";
     private const string Attributes = "attributes";
 

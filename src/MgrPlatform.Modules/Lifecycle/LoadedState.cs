@@ -1,5 +1,4 @@
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Lifecycle;
@@ -8,12 +7,12 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// The store, options and secrets that a run could read while it was loading. Later changes reach its SDK, but not what the module has
 /// built from the old values. Thread-safe.
 /// </summary>
-internal sealed class LoadedState(string module, IModuleBackend backend, ModuleSecrets secrets)
+internal sealed class LoadedState(string module, IModuleBackend backend, Func<KeySnapshot> readOptions)
 {
     private readonly Lock _lock = new();
     private readonly string _prefix = StoreKey.PrefixOf(module);
     private KeySnapshot _store = backend.Store;
-    private KeySnapshot _options = secrets.GetOptions();
+    private KeySnapshot _options = readOptions();
     private bool _comparesOptions = true;
 
     /// <summary>The code was only imported, to prove that it loads before the predecessor is stopped.</summary>
@@ -23,7 +22,7 @@ internal sealed class LoadedState(string module, IModuleBackend backend, ModuleS
     {
         lock (_lock)
         {
-            return HasChanged(ref _store, backend.Store) || (_comparesOptions && HasChanged(ref _options, secrets.GetOptions()));
+            return HasChanged(ref _store, backend.Store) || (_comparesOptions && HasChanged(ref _options, readOptions()));
         }
     }
 
@@ -32,7 +31,25 @@ internal sealed class LoadedState(string module, IModuleBackend backend, ModuleS
     {
         lock (_lock)
         {
-            _comparesOptions = HasChanged(ref _options, secrets.GetOptions());
+            _comparesOptions = HasChanged(ref _options, readOptions());
+        }
+    }
+
+    /// <summary>Call it before the run's own write, which does not outdate it. A predecessor's write to that key still does.</summary>
+    public void NoteOwnKey(string key, string? value)
+    {
+        lock (_lock)
+        {
+            _store = Expect(_store, backend.Store, key, value);
+        }
+    }
+
+    /// <inheritdoc cref="NoteOwnKey"/>
+    public void NoteOwnOption(string key, string? value)
+    {
+        lock (_lock)
+        {
+            _options = Expect(_options, readOptions(), key, value);
         }
     }
 
@@ -43,6 +60,9 @@ internal sealed class LoadedState(string module, IModuleBackend backend, ModuleS
             _comparesOptions = true;
         }
     }
+
+    private static KeySnapshot Expect(KeySnapshot loaded, KeySnapshot current, string key, string? value) =>
+        loaded.GetValueOrDefault(key) == current.GetValueOrDefault(key) ? loaded.With(key, value) : loaded;
 
     private bool HasChanged(ref KeySnapshot loaded, KeySnapshot current)
     {

@@ -1,10 +1,12 @@
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
@@ -91,8 +93,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public bool IsSettled => !IsStandby
         && (MayTakeLong || State is not (ModuleState.Discovered or ModuleState.Starting or ModuleState.Draining or ModuleState.Warm));
 
-    /// <summary>Its next run is to be started by hand, or is another attempt of a blocked module.</summary>
-    public bool MayTakeLong => Standing is { IsAttaching: true } or { BlockedBy: not null };
+    /// <summary>Its next run is to be started by hand, or is another attempt of a blocked or failed module.</summary>
+    public bool MayTakeLong => Standing is { IsAttaching: true } or { IsDoubted: true };
 
     /// <inheritdoc cref="ModuleMachine.IsAttaching"/>
     public bool IsAttaching => Standing.IsAttaching;
@@ -100,9 +102,21 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <inheritdoc cref="ModuleMachine.AttachLine"/>
     public string? AttachLine => Standing.AttachLine;
 
+    /// <summary>For the trial load of a package: what its installation would change.</summary>
+    public PendingChange? TrialChange { get; set; }
+
+    /// <summary>For the trial load of a package that restores a copy: the keys that it would find.</summary>
+    public KeySnapshot? TrialStore { get; set; }
+
+    /// <summary>The options and secrets that this code sees. It has those that arrive with it before they are stored.</summary>
+    public KeySnapshot OptionsFor(Plugin plugin) =>
+        (TrialChange ?? PendingChange.Find(_env.Backend.Store, Name)) is { } change && change.IsFor(plugin)
+            ? change.ApplyTo(_shared.Secrets.GetOptions(), Name)
+            : _shared.Secrets.GetOptions();
+
     /// <summary>The folder's limits, but for those that an operator has set.</summary>
     public PluginLimits LimitsOf(Plugin plugin, ModuleDeclarations declarations) =>
-        OperatorLimits.Apply(plugin.Limits, Name, OperatorLimits.AreReserved(plugin) ? [] : declarations.Options, _env.Backend.Options);
+        OperatorLimits.Apply(plugin.Limits, Name, OperatorLimits.AreReserved(plugin) ? [] : declarations.Options, OptionsFor(plugin));
 
     /// <summary>Null unless the loaded run's runtime was started with another <c>memory_mib</c> than the current one.</summary>
     public string? FindOutdatedHeapLimit() => Loaded is { Runner.Heap: { } heap } run && heap.MemoryMib != run.Limits.MemoryMib
@@ -130,9 +144,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public ModuleStatus Status()
     {
         var standing = Standing;
-        var (state, reason) = standing.IsReportedAsFailed
-            ? (ModuleState.Failed, $"{standing.BlockedBy!.Text}; it is retried automatically")
-            : (standing.State, standing.Reason);
+        var (state, reason) = standing.ReportedFailure is { } failure ? (ModuleState.Failed, failure) : (standing.State, standing.Reason);
         if (state is ModuleState.Starting or ModuleState.Running && Current is not { IsOpen: true } && HasStalledWrite)
         {
             reason = "it starts to work when the monitors have confirmed the last write of its previous run";

@@ -47,7 +47,8 @@ internal sealed class ModuleDescriber(ModuleAgent agent, HostEnvironment env, Ag
                 return null;
             }
 
-            var start = DescribingStart(plugin) with { Confinement = shared.Sandboxes.Plan(plugin, agent.Log, agent.Account) };
+            var confinement = shared.Sandboxes.Plan(plugin, agent.OptionsFor(plugin), agent.Log, agent.Account);
+            var start = DescribingStart(plugin) with { Confinement = confinement };
             var runtime = shared.Launcher.RuntimeFor(start);
             if (runtime.FindObstacle(start) is { } obstacle)
             {

@@ -32,6 +32,9 @@ public abstract record ModuleEffect
     /// <summary>After the delay report <see cref="ModuleInput.BackoffElapsed"/> with this number.</summary>
     public sealed record ArmBackoff(int Number, TimeSpan Delay) : ModuleEffect;
 
+    /// <summary>After the delay report <see cref="ModuleInput.RunProven"/>.</summary>
+    public sealed record ArmProbation(int Run, TimeSpan Delay) : ModuleEffect;
+
     /// <summary>This run is now serving. Waits for this run or an earlier one complete.</summary>
     public sealed record LoadDone(int Run) : ModuleEffect;
 

@@ -56,11 +56,14 @@ public abstract record ModuleInput
     /// <summary>The run is up, has declared itself, and can run.</summary>
     public sealed record RunReady(int Run) : OfRun(Run);
 
-    /// <summary>Its constructor waits to change the cluster, which it may not do next to its predecessor.</summary>
+    /// <summary>Its constructor waits to make a change, or its data must be replaced first. Both need its predecessor to be gone.</summary>
     public sealed record RunMustLoadAlone(int Run) : OfRun(Run);
 
     /// <summary>The work of a <see cref="ModuleEffect.EnterPhase"/> is over.</summary>
     public sealed record PhaseDone(int Run, RunPhase Phase) : OfRun(Run);
+
+    /// <summary>The time of <see cref="ModuleEffect.ArmProbation"/> is over.</summary>
+    public sealed record RunProven(int Run) : OfRun(Run);
 
     /// <summary>The run cannot start as it was loaded, because the module's stored data has changed since.</summary>
     public sealed record RunOutdated(int Run) : OfRun(Run);
@@ -74,7 +77,7 @@ public abstract record ModuleInput
     /// <summary>The run is up but reports that it cannot run here, or its runtime is missing.</summary>
     public sealed record RunUnable(int Run, string Reason) : Failure(Run, Reason);
 
-    /// <summary>The run failed to load. A permanent failure requires a code change.</summary>
+    /// <summary>The run failed to load. A permanent failure is likely to need a code change.</summary>
     public sealed record RunNotStarted(int Run, string Reason, bool IsPermanent) : Failure(Run, Reason)
     {
         public bool IsTimeout { get; init; }

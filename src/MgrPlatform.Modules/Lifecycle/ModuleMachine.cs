@@ -14,6 +14,7 @@ public sealed class ModuleMachine
     private readonly List<ModuleEffect> _effects = [];
     private readonly RunSequence _runs;
     private readonly RetryTimer _retry;
+    private readonly Probation _probation;
     private readonly AttachRequest _attach;
     private ModuleState _stateAfterDrain;
     private bool _isReloadQueued;
@@ -23,6 +24,7 @@ public sealed class ModuleMachine
     {
         _runs = new RunSequence(_effects);
         _retry = new RetryTimer(budget, _effects);
+        _probation = new Probation(budget, _effects);
         _attach = new AttachRequest(_runs);
     }
 
@@ -36,11 +38,22 @@ public sealed class ModuleMachine
     /// <summary>Why the newest code on disk does not run while older code does; empty when it does.</summary>
     public string ReloadProblem { get; private set; } = "";
 
-    /// <summary>Why it has no run, although it may not be at fault. This remains set during the next attempt.</summary>
+    /// <summary>Why it has no run, although it may not be at fault. This remains set until an attempt has served for a while.</summary>
     public Obstacle? BlockedBy { get; private set; }
 
-    /// <summary>A constructor that always hangs must raise an error. It is still retried, in case it waits for another service.</summary>
-    public bool IsReportedAsFailed => BlockedBy is { IsSuspected: true } && _retry.HasTooManySuspectedBlocks;
+    /// <summary>Why it counts as failed, although it is being retried. A constructor that always hangs must raise an error too.</summary>
+    public string? ReportedFailure => BlockedBy is { IsSuspected: true } obstacle && _retry.HasTooManySuspectedBlocks
+        ? $"{obstacle.Text}; it is retried automatically"
+        : _retry.Failure;
+
+    /// <summary>It is failed or blocked, or was so before its current run, which has not proven itself yet.</summary>
+    public bool IsDoubted => BlockedBy is not null || _retry.Failure is not null;
+
+    /// <summary>When the current run began to serve; null if it has not.</summary>
+    public TimeSpan? ServingSince => _probation.ServingSince(_runs.Current);
+
+    /// <summary>A new run is loading, or is about to.</summary>
+    public bool IsLoading => _isReloadQueued || _runs.Candidate is not null || State == ModuleState.Starting;
 
     /// <summary>How many runs have ended in failure over the module's lifetime.</summary>
     public int Restarts { get; private set; }
@@ -117,6 +130,7 @@ public sealed class ModuleMachine
                 _attach.Cancel();
                 break;
             case ModuleInput.BackoffElapsed elapsed when _retry.IsArmed(elapsed.Number) && _runs.Current is null:
+                _probation.IsRetrying = true;
                 Start(Reason);
                 break;
             case ModuleInput.BackoffElapsed elapsed when _retry.IsArmed(elapsed.Number):
@@ -140,6 +154,14 @@ public sealed class ModuleMachine
         {
             case ModuleInput.PhaseDone done:
                 _runs.Complete(done);
+                if (isCurrent && done.Phase == RunPhase.Starting)
+                {
+                    _probation.NoteServing(done.Run, now, IsDoubted);
+                }
+
+                break;
+            case ModuleInput.RunProven when isCurrent:
+                Recover();
                 break;
             case ModuleInput.AttachReady listening when isCandidate:
                 _attach.CommandLine = listening.CommandLine;
@@ -283,6 +305,7 @@ public sealed class ModuleMachine
         _refusal = null;
         _attach.Cancel();
         _retry.ForgetFailedReloads();
+        _probation.IsRetrying = false;
         _isReloadQueued = Role != ModuleRole.None;
         if (!_isReloadQueued)
         {
@@ -294,11 +317,22 @@ public sealed class ModuleMachine
     private void OnLoaded(int run)
     {
         ReloadProblem = "";
-        BlockedBy = null;
+        if (!_probation.IsRetrying || Role == ModuleRole.Warm)
+        {
+            Recover(); // A warm run cannot prove more than that it loads.
+        }
+
         TransitionTo(IsOnStandby ? ModuleState.Warm : ModuleState.Running, "");
         _effects.Add(IsOnStandby ? new ModuleEffect.Hold(run) : new ModuleEffect.Switch(run));
         _runs.PromoteCandidate();
         _effects.Add(new ModuleEffect.LoadDone(run));
+    }
+
+    private void Recover()
+    {
+        BlockedBy = null;
+        _retry.Failure = null;
+        _probation.IsRetrying = false;
     }
 
     private void OnMustLoadAlone()
@@ -380,6 +414,7 @@ public sealed class ModuleMachine
     private void Fail(ModuleInput.Failure failure, TimeSpan now)
     {
         ReloadProblem = "";
+        _probation.NoteFailure(failure.Run, now);
         _retry.CountBlock(BlockedBy, failure.Obstacle);
         BlockedBy = failure.Obstacle;
         _effects.Add(new ModuleEffect.Withdraw(failure.Reason));
@@ -404,21 +439,26 @@ public sealed class ModuleMachine
         else
         {
             TransitionTo(ModuleState.Failed, $"{failure.Reason}; {_retry.WhyGivenUp}");
+            _retry.ArmFailed(Reason);
         }
     }
 
     private void GiveUp(ModuleState state, string reason)
     {
-        BlockedBy = null;
+        Recover();
         _isReloadQueued = false;
         TransitionTo(state, reason);
         _effects.Add(new ModuleEffect.Withdraw(reason));
+        if (state == ModuleState.Failed && _refusal is null)
+        {
+            _retry.ArmFailed(reason); // Refused files are not retried, because the scanner reports their next change.
+        }
     }
 
     private void End(ModuleState state, ShutdownReason cause, string reason)
     {
         // A caller may be waiting for a load that has not finished, or not begun.
-        var hasPendingLoad = _isReloadQueued || _runs.Candidate is not null || State == ModuleState.Starting;
+        var hasPendingLoad = IsLoading;
         _runs.Kill(_runs.Candidate, "it is no longer needed");
         if (hasPendingLoad)
         {
@@ -427,7 +467,7 @@ public sealed class ModuleMachine
 
         Role = ModuleRole.None;
         ReloadProblem = "";
-        BlockedBy = null;
+        Recover();
         _isReloadQueued = false;
         _stateAfterDrain = state;
         _attach.Cancel();

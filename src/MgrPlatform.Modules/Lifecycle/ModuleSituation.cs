@@ -38,6 +38,7 @@ public sealed record ModuleSituation(ModuleCondition Condition, string Explanati
         _ when agent.Plugin is null => ModuleCondition.Missing,
         { State: ModuleState.Starting, IsAttaching: true } => ModuleCondition.Attaching,
         { BlockedBy: not null } => ModuleCondition.Blocked,
+        { State: ModuleState.Starting, ReportedFailure: not null } => ModuleCondition.Failed,
         { State: ModuleState.Starting, IsBuilding: true } => ModuleCondition.Building,
         { State: ModuleState.Warm } => ModuleCondition.Warm,
         { State: ModuleState.Backoff } => ModuleCondition.Restarting,

@@ -13,7 +13,13 @@ internal sealed class ModuleStanding(ModuleMachine machine, DateTimeOffset since
 
     public Obstacle? BlockedBy { get; } = machine.BlockedBy;
 
-    public bool IsReportedAsFailed { get; } = machine.IsReportedAsFailed;
+    public string? ReportedFailure { get; } = machine.ReportedFailure;
+
+    public bool IsDoubted { get; } = machine.IsDoubted;
+
+    public TimeSpan? ServingSince { get; } = machine.ServingSince;
+
+    public bool IsLoading { get; } = machine.IsLoading;
 
     public int Restarts { get; } = machine.Restarts;
 
@@ -36,6 +42,8 @@ internal sealed class ModuleStanding(ModuleMachine machine, DateTimeOffset since
     public int FailedReloads => failedReloads;
 
     /// <summary>Whether a user would see no difference.</summary>
-    public bool LooksLike(ModuleStanding other) => (State, Reason, ReloadProblem, LastRun, CurrentRun, FailedReloads, IsBuilding)
-        == (other.State, other.Reason, other.ReloadProblem, other.LastRun, other.CurrentRun, other.FailedReloads, other.IsBuilding);
+    public bool LooksLike(ModuleStanding other) =>
+        (State, Reason, ReloadProblem, LastRun, CurrentRun, FailedReloads, IsBuilding, IsDoubted)
+        == (other.State, other.Reason, other.ReloadProblem, other.LastRun, other.CurrentRun, other.FailedReloads, other.IsBuilding,
+            other.IsDoubted);
 }

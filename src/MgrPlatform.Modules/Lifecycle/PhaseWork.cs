@@ -111,7 +111,17 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
     private async Task<ModuleInput?> FenceAsync(ModuleRun run)
     {
         await Task.WhenAny(Task.WhenAll(agent.Writes.WhenDone, shared.Clients.WhenFenced(agent.Name)), run.Runner.Ended);
-        return FindWhyOutdated(run) is { } cause ? LoadAgain(run, cause) : null;
+        if (run.Calls!.IsStandbyRun)
+        {
+            return FindWhyOutdated(run) is { } reason ? LoadAgain(run, reason) : null;
+        }
+
+        // The run has loaded with these options already. New data needs another load, which replaces it.
+        var options = shared.Changes.FinishAsync(agent.Name, change => change.Data is null && change.IsFor(run.Plugin) && IsFencing());
+        await UntilExitAsync(run, options);
+        return (await options ?? FindWhyOutdated(run)) is { } cause ? LoadAgain(run, cause) : null;
+
+        bool IsFencing() => run.Phase == RunPhase.Fencing && !run.Runner.Ended.IsCompleted;
     }
 
     private async Task<ModuleInput?> MigrateAsync(ModuleRun run)
@@ -123,23 +133,7 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
         }
 
         // If the run is stopped before it opens, this shows whether the migration has outdated what its constructor has read.
-        calls.LoadedState ??= new LoadedState(agent.Name, shared.Env.Backend, shared.Secrets);
-        try
-        {
-            await UntilExitAsync(run, calls.Changes.StoreDeferredAsync());
-        }
-        catch (Exception error) when (error is ModuleCallException or Commands.CommandException)
-        {
-            // The next constructor has no predecessor, so it gets the error itself and can handle it.
-            return LoadAgain(run, $"a write of its constructor was not stored: {error.Message}");
-        }
-
-        // The package can have been replaced while those writes were stored.
-        if (shared.Launcher.FindVeto(run.Plugin) is { } veto)
-        {
-            return LoadAgain(run, veto);
-        }
-
+        calls.LoadedState ??= new LoadedState(agent.Name, shared.Env.Backend, () => agent.OptionsFor(run.Plugin));
         calls.Changes.GiveTurn();
         var migration = _migration.RunIfDueAsync(run);
         await UntilExitAsync(run, migration);
@@ -185,16 +179,20 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
         await _shutdown.CallAsync(run, order.Reason, exportsState ? HandOver : null);
     }
 
-    /// <returns>False if the run must not get its <c>shutdown</c>, because that could save outdated state over newer data.</returns>
+    /// <returns>False if the run must not get its <c>shutdown</c>, which could only save outdated state over newer data.</returns>
     private async Task<bool> PrepareDismissedAsync(ModuleRun run, ShutdownReason reason)
     {
         var changes = run.Calls!.Changes;
-        var isCurrent = HasCurrentData(run) && agent.Writes.WhenDone.IsCompleted && !changes.HasDeferredWrites;
+        changes.IsOutdated = !HasCurrentData(run) || !agent.Writes.WhenDone.IsCompleted;
         changes.GiveTurn();
 
-        // Saved state would have the new format, which a migration that is still due would not expect.
-        var isMigrationDue = StoreVersionRecord.FindMigration(shared.Env.Backend.Store, run.Plugin) is not null;
-        var hasState = await HandOver.ImportAsync(run) && !isMigrationDue;
-        return hasState || isCurrent || reason == ShutdownReason.Disable;
+        // After 'disable' no other run follows, so even an outdated one must undo the module's changes to the cluster.
+        if (changes.IsOutdated && reason != ShutdownReason.Disable)
+        {
+            return false;
+        }
+
+        await HandOver.ImportAsync(run);
+        return true;
     }
 }

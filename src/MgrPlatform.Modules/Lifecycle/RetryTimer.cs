@@ -9,11 +9,16 @@ internal sealed class RetryTimer(RestartBudget budget, List<ModuleEffect> effect
     private readonly RecentFailures _blocks = new(budget.Window);
     private int _failedReloads;
     private int _suspectedBlocks;
+    private int _attemptsWhileFailed;
     private int _lastNumber;
     private bool _isArmed;
 
-    public string WhyGivenUp => $"{_failures.Count} failures in {budget.Window.TotalMinutes:0} minutes, "
-        + "so it stays down until it is changed or reloaded ('ceph module reload')";
+    public string WhyGivenUp => _failures.Count > budget.Restarts
+        ? $"more than {budget.Restarts} failures in {budget.Window.TotalMinutes:0} minutes, so it is retried only from time to time"
+        : "it is retried from time to time";
+
+    /// <summary>Why the module is failed. It stays set during the later attempts, until one of them works.</summary>
+    public string? Failure { get; set; }
 
     /// <summary>The attempts that only a suspected obstacle excuses would have spent the restart budget.</summary>
     public bool HasTooManySuspectedBlocks => _suspectedBlocks > budget.Restarts;
@@ -24,6 +29,8 @@ internal sealed class RetryTimer(RestartBudget budget, List<ModuleEffect> effect
 
     public void ForgetFailures()
     {
+        Failure = null;
+        _attemptsWhileFailed = 0;
         _suspectedBlocks = 0;
         _failures.Clear();
         _blocks.Clear();
@@ -34,7 +41,19 @@ internal sealed class RetryTimer(RestartBudget budget, List<ModuleEffect> effect
     public void CountFailure(TimeSpan now) => _failures.Add(now);
 
     /// <returns>False if the restart budget is spent.</returns>
-    public bool TryArmRestart() => TryArm(_failures.Count);
+    public bool TryArmRestart()
+    {
+        var isArmed = Failure is null && TryArm(_failures.Count);
+        _attemptsWhileFailed = isArmed ? 0 : _attemptsWhileFailed;
+        return isArmed;
+    }
+
+    /// <summary>The host cannot recognize every obstacle, such as a nearly full disk, so no module is given up for good.</summary>
+    public void ArmFailed(string reason)
+    {
+        Failure = reason;
+        Arm(budget.DelayBeforeAttempt(++_attemptsWhileFailed));
+    }
 
     /// <summary>New code that crashes while it loads has its own budget, because the old code that still runs is not at fault.</summary>
     public void ArmReload() => TryArm(++_failedReloads);

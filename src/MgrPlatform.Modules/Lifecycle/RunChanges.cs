@@ -9,22 +9,18 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// Keeps one run from changing anything before its predecessor is gone, or after it was stopped. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A change simply waits for the run's turn, except in a constructor: the predecessor is stopped only after that has returned. A
-/// constructor's write to its own store or options is therefore deferred, which means that it succeeds at once and is stored later.
-/// A command has a result that the host cannot predict, so that load is given up and repeated after the predecessor's exit.
+/// A change simply waits for the run's turn, except in a constructor: the predecessor is stopped only after that has returned. Such a load
+/// is therefore given up, and repeated after the predecessor's exit.
 /// </remarks>
 internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor = false)
 {
-    private const long MaxDeferredSize = 32 << 20;
-    private const int SizeOfEntry = 1024;
-
     private readonly Lock _lock = new();
-    private readonly Queue<Func<Task>> _deferred = [];
 
     // The connection's limit on requests in progress bounds this queue.
     private readonly Queue<TaskCompletionSource> _waiting = [];
     private bool _hasTurn = !hasPredecessor;
-    private long _deferredSize;
+    private volatile bool _isOutdated;
+    private int _writes;
     private volatile RunPhase _phase;
 
     /// <summary>A copy of the machine's value, for other threads.</summary>
@@ -38,7 +34,21 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
     /// <summary>A change was refused and none was made, so the calls into this run can safely be repeated in the next one.</summary>
     public bool WasRefusedWithoutActing { get; private set; }
 
-    public bool HasDeferredWrites => _deferredSize > 0;
+    /// <summary>Below level 0.9, a constructor acts at once, because such modules expect the old code to survive a failed load.</summary>
+    public bool MayOverlap { get; init; }
+
+    /// <summary>Its changes need not wait for its turn.</summary>
+    public bool ActsAtOnce => MayOverlap && _phase == RunPhase.Loading;
+
+    /// <summary>What it has in memory is older than its stored data. It may change the cluster, but not its store or options.</summary>
+    public bool IsOutdated
+    {
+        get => _isOutdated;
+        set => _isOutdated = value;
+    }
+
+    /// <summary>How many of its writes were stored.</summary>
+    public int Writes => Volatile.Read(ref _writes);
 
     private bool IsStopped => _phase is RunPhase.Superseded or RunPhase.Dismissed or RunPhase.Drained or RunPhase.Killed;
 
@@ -60,14 +70,22 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
 
     /// <summary>Makes a write to the module's own store or options.</summary>
     /// <param name="write">It must not be cancellable, because the next run needs to know when it is over.</param>
-    /// <param name="size">In characters.</param>
-    public async Task WriteAsync(Func<Task> write, int size, CancellationToken cancellationToken)
+    public async Task WriteAsync(Func<Task> write, CancellationToken cancellationToken)
     {
-        if (!TryDefer(write, size))
+        // During an outage the wait fails at once, where the write would hang until the load times out.
+        if (!ActsAtOnce || !CanReachMonitors())
         {
-            await WaitForTurnAsync("writes too much to its store", cancellationToken);
-            await agent.Writes.RunAsync(write).WaitAsync(cancellationToken);
+            await WaitForTurnAsync("writes to its store or options", cancellationToken);
         }
+
+        if (_isOutdated)
+        {
+            throw new ModuleCallException(
+                -Errno.Stale, "the module's stored data has changed since this run loaded, so the run may not write to it");
+        }
+
+        await agent.Writes.RunAsync(write).WaitAsync(cancellationToken);
+        Interlocked.Increment(ref _writes);
     }
 
     /// <param name="what">Completes the sentence "The module …".</param>
@@ -109,49 +127,12 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
         await turn.Task.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Stores the constructor's writes in their order. After a failure, it is as if the constructor had crashed there.</summary>
-    public async Task StoreDeferredAsync()
-    {
-        while (TakeDeferred() is { } write)
-        {
-            await agent.Writes.RunAsync(write);
-        }
-    }
-
     /// <summary>Lets the changes that wait, and all later ones, proceed.</summary>
     public void GiveTurn()
     {
         while (TakeWaiter() is { } waiter)
         {
             waiter.SetResult();
-        }
-    }
-
-    private bool TryDefer(Func<Task> write, int size)
-    {
-        lock (_lock)
-        {
-            if (_hasTurn || _phase != RunPhase.Loading || !CanReachMonitors())
-            {
-                return false;
-            }
-
-            _deferredSize += size + SizeOfEntry;
-            if (_deferredSize > MaxDeferredSize)
-            {
-                return false;
-            }
-
-            _deferred.Enqueue(write);
-            return true;
-        }
-    }
-
-    private Func<Task>? TakeDeferred()
-    {
-        lock (_lock)
-        {
-            return !IsStopped && _deferred.TryDequeue(out var write) ? write : null;
         }
     }
 

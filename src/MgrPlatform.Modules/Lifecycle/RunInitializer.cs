@@ -59,8 +59,10 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
             {
                 _runners.Add(runner);
                 IEnumerable<KeyValuePair<string, string>> remaining = [];
+                var options = agent.OptionsFor(start.Plugin);
+                var store = agent.TrialStore ?? env.Backend.Store;
                 call = runner.Begin(
-                    "initialize", writer => remaining = shared.Launcher.WriteInitialize(writer, start, runner, purpose));
+                    "initialize", writer => remaining = shared.Launcher.WriteInitialize(writer, start, runner, purpose, options, store));
                 PairChanges.Send(runner, PairChanges.Store, remaining!);
             }
 

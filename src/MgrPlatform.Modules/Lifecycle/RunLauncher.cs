@@ -2,10 +2,10 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
 
@@ -13,8 +13,7 @@ namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>What the starts of all runs share: the runtimes, the limits on parallel starts, and the <c>initialize</c> request.</summary>
 #pragma warning disable CA1001 // An upgrade can outlive its term. Disposing the semaphore would leave it waiting there forever.
-internal sealed class RunLauncher(
-    HostEnvironment env, FeatureRegistry features, ModuleSecrets secrets, Func<RunnerStart, IRuntime> runtimeFor)
+internal sealed class RunLauncher(HostEnvironment env, FeatureRegistry features, Func<RunnerStart, IRuntime> runtimeFor)
 #pragma warning restore CA1001
 {
     private const int InitializeReserve = 8192; // For the members after 'store'.
@@ -36,14 +35,26 @@ internal sealed class RunLauncher(
     public IRuntime RuntimeFor(RunnerStart start) => runtimeFor(start);
 
     /// <summary>Why code that may well load must not start now; null if it may.</summary>
-    public string? FindVeto(Plugin plugin) => features.IsDroppedPackage(plugin)
-        ? $"this manager has only version {plugin.Version}, which the cluster no longer keeps"
-        : StoreVersionRecord.FindConflict(env.Backend.Store, plugin);
+    public string? FindVeto(Plugin plugin)
+    {
+        if (features.IsDroppedPackage(plugin))
+        {
+            return $"this manager has only version {plugin.Version}, which the cluster no longer keeps";
+        }
+
+        var store = env.Backend.Store;
+        var copies = new StoreCopies(env, plugin.Name);
+        return PendingChange.FindConflict(store, plugin)
+            ?? StoreVersionRecord.FindConflict(store, plugin)
+            ?? (copies.NeedsCopy(plugin) && copies.FindSizeProblem() is { } problem
+                ? $"{problem}; to migrate it without a copy, run 'ceph module reload {plugin.Name} --no-data-copy'"
+                : null);
+    }
 
     /// <summary>Writes the params of <c>initialize</c> (plugin-sdk/protocol, 3.1).</summary>
     /// <returns>The stored pairs that must follow as notifications.</returns>
     public IEnumerable<KeyValuePair<string, string>> WriteInitialize(
-        Utf8JsonWriter writer, RunnerStart start, IRunner runner, RunPurpose purpose)
+        Utf8JsonWriter writer, RunnerStart start, IRunner runner, RunPurpose purpose, KeySnapshot options, KeySnapshot store)
     {
         var plugin = start.Plugin;
         var identity = env.Backend.Identity;
@@ -59,11 +70,10 @@ internal sealed class RunLauncher(
         writer.WriteString("ceph_version", identity.CephVersion);
         writer.WriteString("release", identity.Release);
         writer.WritePropertyName("options");
-        var stored = secrets.GetOptions();
-        WritePairs(writer, stored, StoreKey.PrefixOf(plugin.Name));
-        NormalizedOptions.Write(writer, stored.Below(StoreKey.PrefixOf(plugin.Name)));
+        WritePairs(writer, options, StoreKey.PrefixOf(plugin.Name));
+        NormalizedOptions.Write(writer, options.Below(StoreKey.PrefixOf(plugin.Name)));
         WriteLevel(writer, start);
-        var remaining = WriteStore(writer, plugin, runner);
+        var remaining = WriteStore(writer, plugin, runner, store);
         writer.WriteString("documents", plugin.IsCephPlugin ? "private" : "shared");
         if (runner is ChildRunner { MessageFolder: { } messages })
         {
@@ -97,9 +107,9 @@ internal sealed class RunLauncher(
     }
 
     /// <summary>A store can be longer than a line. A runner that takes no large messages then gets it in notifications.</summary>
-    private IEnumerable<KeyValuePair<string, string>> WriteStore(Utf8JsonWriter writer, Plugin plugin, IRunner runner)
+    private IEnumerable<KeyValuePair<string, string>> WriteStore(Utf8JsonWriter writer, Plugin plugin, IRunner runner, KeySnapshot store)
     {
-        var (store, prefix) = (env.Backend.Store, StoreKey.PrefixOf(plugin.Name));
+        var prefix = StoreKey.PrefixOf(plugin.Name);
         var json = JsonBytes.Write(pairs => WritePairs(pairs, store, prefix));
         var room = env.Options.Connection.MessageBytes - writer.BytesCommitted - writer.BytesPending - InitializeReserve;
         var isIncluded = runner.TakesLargeMessages || json.Length <= room;

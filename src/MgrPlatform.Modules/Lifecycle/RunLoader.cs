@@ -1,6 +1,7 @@
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Sandbox;
@@ -39,6 +40,10 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
             if (!order.HasPredecessor)
             {
                 await WaitForExitedRunsAsync(cancellationToken);
+                if (await MakePendingChangeAsync().WaitAsync(cancellationToken) is { } problem)
+                {
+                    return Blocked(new Obstacle(problem), problem);
+                }
             }
 
             // A manual start can take a long time, so it needs no slot.
@@ -73,6 +78,10 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
         }
     }
 
+    private Task<string?> MakePendingChangeAsync() => order.Role == ModuleRole.Active
+        ? shared.Changes.FinishAsync(agent.Name, change => agent.Plugin is { } plugin && change.IsFor(plugin))
+        : Task.FromResult<string?>(null);
+
     private async Task<ModuleInput> CheckAndStartAsync(CancellationToken cancellationToken)
     {
         agent.RefreshPlugin();
@@ -101,11 +110,18 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
         return await ConstructAsync(Runner, start, cancellationToken);
     }
 
-    private ModuleInput.RunNotStarted? FindRefusal(Plugin plugin)
+    private ModuleInput? FindRefusal(Plugin plugin)
     {
         if (plugin.Problem is { } problem)
         {
             return new ModuleInput.RunNotStarted(order.Run, problem, IsPermanent: true);
+        }
+
+        // The constructor must not see data that is about to be replaced, and the predecessor works on that data.
+        if (order.Role == ModuleRole.Active
+            && PendingChange.Find(shared.Env.Backend.Store, agent.Name) is { Data: not null } change && change.IsFor(plugin))
+        {
+            return FindWhyPredecessorStays() ?? (ModuleInput)new ModuleInput.RunMustLoadAlone(order.Run);
         }
 
         // The manifest can change between the machine's decision and this load.
@@ -132,9 +148,10 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
             {
                 EarlierFence = shared.Clients.WhenFenced(agent.Name),
                 CanReachMonitors = () => agent.CanReachStore,
+                MayOverlap = plugin.Manifest is not { HasStoreVersion: true } && !plugin.Level.Has(LevelRule.ExclusiveChanges),
             },
         };
-        _confinement = IsDebugged ? null : shared.Sandboxes.Plan(plugin, agent.Log, agent.Account);
+        _confinement = IsDebugged ? null : shared.Sandboxes.Plan(plugin, agent.OptionsFor(plugin), agent.Log, agent.Account);
         return new RunnerStart(plugin, order.Run, Calls, agent.Log, order.IsAttached)
         {
             ReportAttachLine = line => agent.Post(new ModuleInput.AttachReady(order.Run, line)),
@@ -154,10 +171,13 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
         var purpose = Calls!.IsStandbyRun ? RunPurpose.Standby : isImportOnly ? RunPurpose.Describe : RunPurpose.Active;
         if (HasPredecessor)
         {
-            Calls.LoadedState = new LoadedState(agent.Name, shared.Env.Backend, shared.Secrets) { IsImportOnly = isImportOnly };
+            Calls.LoadedState = new LoadedState(agent.Name, shared.Env.Backend, () => agent.OptionsFor(start.Plugin))
+            {
+                IsImportOnly = isImportOnly,
+            };
         }
 
-        var options = shared.Secrets.GetOptions();
+        var options = agent.OptionsFor(start.Plugin);
         var declarations = await agent.Runs.Initializer.InitializeAsync(runner, start, purpose, cancellationToken);
         if (!declarations.CanRun && !declarations.RunsAnyway && !isImportOnly)
         {

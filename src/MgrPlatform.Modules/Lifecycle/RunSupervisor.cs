@@ -24,6 +24,9 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
 
     public FailureTracker Failures { get; } = new();
 
+    /// <summary>No run is loading, running or exiting.</summary>
+    public bool IsEmpty => _entries.IsEmpty;
+
     /// <summary>The runs that have loaded and not exited.</summary>
     public IEnumerable<ModuleRun> Loaded => _entries.Values.Select(static entry => entry.Loader.Run).OfType<ModuleRun>();
 
@@ -113,7 +116,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         }
     }
 
-    public void Arm(ModuleEffect.ArmBackoff backoff) => _work.Add(PostLaterAsync(backoff));
+    public void PostLater(ModuleInput input, TimeSpan delay) => _work.Add(PostLaterAsync(input, delay));
 
     /// <returns>The message for the module's status.</returns>
     public string ReportInternalError(Exception error)
@@ -204,11 +207,11 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         }
     }
 
-    private async Task PostLaterAsync(ModuleEffect.ArmBackoff backoff)
+    private async Task PostLaterAsync(ModuleInput input, TimeSpan delay)
     {
-        if (await DelayAsync(backoff.Delay))
+        if (await DelayAsync(delay))
         {
-            agent.Post(new ModuleInput.BackoffElapsed(backoff.Number));
+            agent.Post(input);
         }
     }
 

@@ -1,3 +1,4 @@
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Settings;
@@ -7,7 +8,9 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
-/// <summary>Runs a module's migration step between two writes of its record, so that an interrupted step is run again.</summary>
+/// <summary>
+/// Copies a module's store, and then runs its migration step between two writes of its record, so that an interrupted step is run again.
+/// </summary>
 internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
 {
     /// <returns>Whether the module's step has run.</returns>
@@ -19,13 +22,37 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
             return false;
         }
 
-        var migrated = new StoreVersionRecord(StoreVersionRecord.CurrentFormat, StoreVersionRecord.VersionOf(run.Plugin));
+        var copies = new StoreCopies(env, run.Plugin.Name);
+        var migrated = new StoreVersionRecord(StoreVersionRecord.CurrentFormat, StoreVersionRecord.VersionOf(run.Plugin))
+        {
+            Copy = await CopyIfNeededAsync(run, copies),
+        };
         log.Write(LogLevel.Information, ModuleLog.HostSource, $"migrating its stored data from version {from} to {migrated.Version}");
         await StoreAsync(run, migrated with { MigratingFrom = from });
         RestoreDroppedKeys(run);
         await CallStepAsync(run, from);
-        await StoreAsync(run, migrated);
+        await StoreAsync(run, migrated with { Digest = migrated.Copy is null ? null : copies.Store.ComputeDigest() });
         return true;
+    }
+
+    /// <returns>The upload of the copy; null if there is none.</returns>
+    private async Task<string?> CopyIfNeededAsync(ModuleRun run, StoreCopies copies)
+    {
+        // A repeated step finds partly converted data, so the copy of the first attempt stays.
+        var copy = copies.IsMigrationUnfinished ? copies.BeforeMigration : null;
+        if (copies.NeedsCopy(run.Plugin))
+        {
+            await run.Calls!.Changes.WriteAsync(CopyAsync, CancellationToken.None);
+        }
+
+        return copy?.Upload;
+
+        async Task CopyAsync()
+        {
+            var data = await copies.Store.ReadAsync(CancellationToken.None);
+            var reason = $"before the migration to version {StoreVersionRecord.VersionOf(run.Plugin)}";
+            copy = await copies.KeepAsync(data, reason, change: null, CancellationToken.None);
+        }
     }
 
     /// <summary>The run's copy of the store still has the values that its constructor wrote.</summary>
@@ -37,22 +64,33 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
     }
 
     private Task StoreAsync(ModuleRun run, StoreVersionRecord record) => run.Calls!.Changes.WriteAsync(
-        () => StoreVersionRecord.Records.PutAsync(env.Backend, run.Plugin.Name, record, CancellationToken.None),
-        size: 0,
-        CancellationToken.None);
+        () => StoreVersionRecord.Records.PutAsync(env.Backend, run.Plugin.Name, record, CancellationToken.None), CancellationToken.None);
 
+    /// <summary>A large store needs many writes, so the timeout limits only the time in which the step stores nothing.</summary>
     private async Task CallStepAsync(ModuleRun run, int from)
     {
         var timeout = run.IsDebugged ? Timeout.InfiniteTimeSpan : run.Plugin.Limits.StartTimeout;
-        try
+        var calls = run.Calls!;
+        var writes = calls.Changes.Writes;
+        Task step = run.Runner.Begin("migrate_store", writer => writer.WriteNumber("from_version", from)).Reply;
+        while (true)
         {
-            await run.Runner.Begin("migrate_store", writer => writer.WriteNumber("from_version", from)).Reply.WaitAsync(timeout, env.Time);
-        }
-        catch (TimeoutException)
-        {
-            await run.LogStacksBeforeKillAsync("the migration of its stored data timed out");
-            throw new ModuleCallException(
-                -Commands.Errno.TimedOut, $"it did not finish within {timeout.TotalSeconds:0.#} s (limits.start_timeout_s)");
+            await step.WaitAsync(timeout, env.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (step.IsCompleted)
+            {
+                await step;
+                return;
+            }
+
+            if (calls.Changes.Writes == writes && calls.Agent.Writes.WhenDone.IsCompleted)
+            {
+                await run.LogStacksBeforeKillAsync("the migration of its stored data timed out");
+                throw new ModuleCallException(
+                    -Commands.Errno.TimedOut,
+                    $"it did not finish within {timeout.TotalSeconds:0.#} s (limits.start_timeout_s), and stored nothing in that time");
+            }
+
+            writes = calls.Changes.Writes;
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Storage;
 
@@ -17,6 +18,14 @@ internal sealed record StoreVersionRecord(int Format, int Version, int? Migratin
             Fallback = "The module does not start; restore the key, or remove it to have the data migrated from version 1",
             IsPurged = true,
         };
+
+    /// <summary>The upload of the copy that was made before the last migration. mgrp 0.8 drops this and the next member.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Copy { get; init; }
+
+    /// <summary>The hash of the data at the end of that migration, which shows whether the module has stored anything since.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Digest { get; init; }
 
     public static int VersionOf(Plugin plugin) => plugin.Manifest?.StoreVersion ?? 1;
 

@@ -11,6 +11,15 @@ internal sealed record Installation(
 {
     public const int CurrentFormat = 1;
 
+    /// <summary>The ID of the options and data that arrive with this record. mgrp 0.8 ignores it, and the next member.</summary>
+    public string? Change { get; init; }
+
+    /// <summary>What a rollback sets the options to that arrived with <see cref="Current"/>. Null for one that was not set.</summary>
+    public Dictionary<string, string?>? PreviousOptions { get; init; }
+
     [JsonIgnore]
     public IEnumerable<StoredPackage> Packages => new[] { Current, Previous, Watch?.Older }.OfType<StoredPackage>();
+
+    /// <summary>The checksum of the package that a plugin's folder was unpacked from. For other folders it is just a name.</summary>
+    public static string ChecksumOf(string folder) => Path.GetFileName(Path.GetDirectoryName(folder)) ?? "";
 }

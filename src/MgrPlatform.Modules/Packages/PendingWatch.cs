@@ -9,5 +9,7 @@ namespace MgrPlatform.Modules.Packages;
 /// The schedules that were failing before the upgrade, separated by spaces so that records compare by value. Null if a manager that does
 /// not watch schedules began the upgrade.
 /// </param>
+/// <param name="OlderOptions"><see cref="Installation.PreviousOptions"/> before the upgrade.</param>
 internal sealed record PendingWatch(
-    string Id, int Seconds, StoredPackage? Older = null, bool WasRolledBack = false, string? FailingSchedules = null);
+    string Id, int Seconds, StoredPackage? Older = null, bool WasRolledBack = false, string? FailingSchedules = null,
+    Dictionary<string, string?>? OlderOptions = null);

@@ -21,9 +21,9 @@ internal sealed class SandboxPlanner(HostEnvironment env, Func<KeySnapshot> stor
 
     /// <summary>The sandbox of a new run; null when it is unconfined.</summary>
     /// <exception cref="RunnerStartException">The module must not start.</exception>
-    public Confinement? Plan(Plugin plugin, ModuleLog log, ModuleAccount account)
+    public Confinement? Plan(Plugin plugin, KeySnapshot options, ModuleLog log, ModuleAccount account)
     {
-        var policy = PolicyOf(plugin);
+        var policy = SandboxPolicy.Of(plugin, env.Backend.Identity.ManagerId, options);
         if (FindRefusal(plugin, policy) is { } refusal)
         {
             throw new RunnerStartException(refusal, isPermanent: true);

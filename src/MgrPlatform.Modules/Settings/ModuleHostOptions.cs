@@ -102,6 +102,9 @@ public sealed record ModuleHostOptions
 
     public RestartBudget Restarts { get; init; } = new();
 
+    /// <summary>The largest store that is copied before a migration. Its export, with escapes, must stay below its own limit.</summary>
+    public long MaxStoreCopyBytes { get; init; } = 128 << 20;
+
     public RpcLimits Connection { get; init; } = new();
 
     /// <summary>Documents larger than this go to children as a file.</summary>

@@ -18,6 +18,21 @@ public sealed record RestartBudget
     /// <summary>The same for other obstacles. It is longer, because each attempt can cost the cluster a blocklist entry.</summary>
     public TimeSpan OutageDelay { get; init; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>The delay between the first attempts of a failed module. With its load, an attempt then takes about a minute.</summary>
+    public TimeSpan FailedDelay { get; init; } = TimeSpan.FromSeconds(55);
+
+    public TimeSpan MaxFailedDelay { get; init; } = TimeSpan.FromMinutes(15);
+
+    /// <summary>How long a module must serve, at least, before it counts as working.</summary>
+    public TimeSpan ProvenAfter { get; init; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>The delay before an attempt of a failed module. It doubles after the first <see cref="Restarts"/> attempts.</summary>
+    public TimeSpan DelayBeforeAttempt(int attempt)
+    {
+        var delay = FailedDelay * Math.Pow(2, Math.Clamp(attempt - Restarts, 0, 20));
+        return delay < MaxFailedDelay ? delay : MaxFailedDelay;
+    }
+
     /// <summary>The delay before the restart after <paramref name="failures"/> failures in the window: doubles each time.</summary>
     public TimeSpan DelayAfter(int failures)
     {

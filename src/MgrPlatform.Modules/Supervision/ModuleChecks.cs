@@ -16,6 +16,7 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
 {
     private static readonly TimeSpan RecentRestart = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan RecentLoss = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LongMigration = TimeSpan.FromMinutes(10);
 
     private readonly Dictionary<string, (long Dropped, TimeSpan At)> _losses = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (int Restarts, TimeSpan At)> _restarts = new(StringComparer.Ordinal);
@@ -51,7 +52,7 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
         {
             yield return $"Module '{agent.Name}' has failed dependency: {agent.Declarations.Reason}";
         }
-        else if (agent.Standing is { BlockedBy: { } obstacle, IsReportedAsFailed: false })
+        else if (agent.Standing is { BlockedBy: { } obstacle, ReportedFailure: null })
         {
             yield return $"Module '{agent.Name}' cannot start: {obstacle.Text}. It is blocked, and is retried automatically";
         }
@@ -85,6 +86,11 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
         {
             yield return $"Module '{agent.Name}' has more than its limit of {mib} MiB in {env.Options.DataFolderOf(agent.Name)}; "
                     + $"delete files there or raise mgr/{agent.Name}/data_mib";
+        }
+
+        if (agent.Current?.Phase == RunPhase.Migrating && env.Time.GetUtcNow() - agent.Standing.Since > LongMigration)
+        {
+            yield return $"Module '{agent.Name}' has been migrating its stored data for more than {LongMigration.TotalMinutes:0} minutes";
         }
 
         if (agent.Log.Cluster.IsExceeded)

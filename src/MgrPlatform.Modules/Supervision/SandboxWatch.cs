@@ -31,7 +31,7 @@ internal sealed class SandboxWatch(HostEnvironment env, ModuleDirectory modules,
             foreach (var (agent, run, watched) in Runs().Where(entry => !ReferenceEquals(entry.Watched.Options, current)))
             {
                 watched.Options = current;
-                var policy = SandboxPolicy.Of(run.Plugin, env.Backend.Identity.ManagerId, current);
+                var policy = SandboxPolicy.Of(run.Plugin, env.Backend.Identity.ManagerId, agent.OptionsFor(run.Plugin));
                 WarnIfIgnored(agent, run, watched, policy.Operator);
                 if (policy.Signature is var signature && signature != watched.Signature)
                 {

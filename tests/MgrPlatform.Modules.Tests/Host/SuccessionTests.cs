@@ -112,7 +112,7 @@ public sealed class SuccessionTests
     }
 
     [Fact]
-    public async Task New_code_that_writes_and_then_fails_to_load_changes_nothing_and_leaves_the_old_code_running()
+    public async Task A_released_module_that_writes_and_then_fails_to_load_has_stored_the_write_and_keeps_its_old_code()
     {
         await using var test = await StartAsync(Code);
         const string Statements = "self.set_store('word', 'new'); self.set_module_option('word', 'new'); 1 / 0";
@@ -120,7 +120,7 @@ public sealed class SuccessionTests
 
         Assert.Contains("ZeroDivisionError", await test.Host.ReloadAsync("notes", Token), StringComparison.Ordinal);
 
-        Assert.Empty(test.Backend.Store.Below("mgr/notes/").Concat(test.Backend.Options));
+        Assert.Equal(("new", "new"), (test.Backend.Store["mgr/notes/word"], test.Backend.Options["mgr/notes/word"]));
         Assert.Equal("+", (await test.CallAsync("append")).OutputText);
     }
 
@@ -138,13 +138,34 @@ public sealed class SuccessionTests
         Assert.Equal(method == "set_store" ? null : "new", test.Backend.Options.GetValueOrDefault("mgr/notes/word"));
     }
 
-    [Fact]
-    public async Task A_constructors_command_is_sent_once_and_after_the_shutdown_of_the_old_code()
+    [Theory]
+    [InlineData(""" "level": "0.8" """)]
+    [InlineData(""" "level": "0.9" """)]
+    [InlineData(""" "store_version": 1 """)]
+    public async Task A_constructors_write_is_stored_although_the_load_is_repeated(string field)
+    {
+        await using var test = await StartAsync(Code + "    def shutdown(self): self.set_store('stopped', 'yes')");
+        var file = Path.Combine(test.Folder, "moved");
+        await File.WriteAllTextAsync(file, "", Token);
+        var move = $"import os; os.path.exists('{file}') and (self.set_store('word', 'moved'), os.remove('{file}'))";
+        test.WriteFile(
+            "notes", "plugin.json", $$"""{"name": "notes", "language": "python", {{field}}, "capabilities": {"store": ["*"]} }""");
+        test.WriteFile("notes", "module.py", WithConstructor(move));
+
+        Assert.Null(await test.Host.ReloadAsync("notes", Token));
+
+        Assert.Equal("moved+", (await test.CallAsync("append")).OutputText);
+    }
+
+    [Theory]
+    [InlineData(""" "level": "0.9" """)]
+    [InlineData(""" "store_version": 1 """)]
+    public async Task A_constructors_command_is_sent_once_and_after_the_shutdown_of_the_old_code(string field)
     {
         await using var test = await StartAsync(Code + "    def shutdown(self): self.mon_command({'prefix': 'osd unset', 'key': 'noout'})");
         test.WriteFile("notes", "module.py", WithConstructor("self.mon_command({'prefix': 'osd set', 'key': 'noout'})"));
-        test.WriteFile("notes", "plugin.json", """
-            {"name": "notes", "language": "python", "store_version": 1, "capabilities": {"commands": ["osd"]}}
+        test.WriteFile("notes", "plugin.json", $$"""
+            {"name": "notes", "language": "python", {{field}}, "capabilities": {"commands": ["osd"]} }
             """);
 
         Assert.Null(await test.Host.ReloadAsync("notes", Token));

@@ -59,6 +59,7 @@ internal sealed class MachineScenario
             "done" => new ModuleInput.PhaseDone(Number(words), Enum.Parse<RunPhase>(reason)),
             "must-load-alone" => new ModuleInput.RunMustLoadAlone(Number(words)),
             "blocked" => new ModuleInput.RunNotStarted(Number(words), reason, IsPermanent: true) { Obstacle = new Obstacle(reason) },
+            "proven" => new ModuleInput.RunProven(Number(words)),
             "outdated" => new ModuleInput.RunOutdated(Number(words)),
             "unable" => new ModuleInput.RunUnable(Number(words), reason),
             "not-started" => new ModuleInput.RunNotStarted(Number(words), reason, IsPermanent: false),
@@ -87,6 +88,7 @@ internal sealed class MachineScenario
         ModuleEffect.EnterPhase => null,
         ModuleEffect.Kill kill => $"kill {kill.Run}: {kill.Reason}",
         ModuleEffect.ArmBackoff backoff => $"back off ({backoff.Number}) {backoff.Delay.TotalSeconds:0} s",
+        ModuleEffect.ArmProbation probation => $"watch run {probation.Run} for {probation.Delay.TotalSeconds:0} s",
         ModuleEffect.LoadDone done => $"loaded {done.Run}",
         ModuleEffect.LoadFailed { Run: ModuleEffect.LoadFailed.AnyRun } failed => $"not loaded: {failed.Reason}",
         ModuleEffect.LoadFailed failed => $"not loaded {failed.Run}: {failed.Reason}",
@@ -123,6 +125,7 @@ internal sealed class MachineScenario
         trace.Append("  = ").Append(_machine.State.ToString().ToLowerInvariant());
         trace.Append(_machine.CurrentRun is { } run ? $", run {run}" : "");
         trace.Append(_machine.Reason.Length > 0 ? $", because {_machine.Reason}" : "");
+        trace.Append(_machine is { IsDoubted: true, CurrentRun: not null } ? ", not proven yet" : "");
         trace.Append(_machine.ReloadProblem.Length > 0 ? $", not reloaded because {_machine.ReloadProblem}" : "").Append('\n');
     }
 }

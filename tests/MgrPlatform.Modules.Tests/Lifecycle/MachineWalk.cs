@@ -238,7 +238,8 @@ internal sealed class MachineWalk
             case ModuleEffect.ArmBackoff backoff:
                 Require(
                     Enumerable.Range(1, _budget.Restarts).Any(failures => _budget.DelayAfter(failures) == backoff.Delay)
-                        || backoff.Delay == _budget.BlockedDelay,
+                        || backoff.Delay == _budget.BlockedDelay
+                        || (_machine.State == ModuleState.Failed && backoff.Delay >= _budget.FailedDelay),
                     "a delay that the budget does not give");
                 _backoffs.Add(backoff.Number);
                 break;
@@ -266,6 +267,7 @@ internal sealed class MachineWalk
             _machine.State == (_isStandby ? ModuleState.Warm : ModuleState.Running) == (_machine.CurrentRun is not null),
             "running and in charge are not the same");
         Require(_wanted || (candidates == 0 && _machine.CurrentRun is null), "nobody wants the module, and it runs or comes up");
+        Require(_machine.State == ModuleState.Failed || _machine.ReportedFailure is null || _wanted, "it is failed although not wanted");
         Require(_machine.State != ModuleState.Backoff || candidates == 0, "it backs off and comes up at once");
         Require(
             input is not ModuleInput.BackoffElapsed elapsed || elapsed.Number == _backoffs[^1] || candidates == _candidatesBefore,

@@ -23,7 +23,7 @@ internal sealed class PackageHost : IAsyncDisposable
     public string Cache => Path.Combine(Test.Folder, "state", "packages");
 
     /// <param name="before">A manager whose cluster this one joins, on an empty folder.</param>
-    public static async Task<PackageHost> StartAsync(PackageHost? before = null, Action<string>? prepare = null)
+    public static async Task<PackageHost> StartAsync(PackageHost? before = null, Action<string>? prepare = null, long? maxCopyBytes = null)
     {
         var host = new PackageHost { Pieces = before?.Pieces ?? new() };
         host.Test = await TestModuleHost.StartAsync(
@@ -36,11 +36,19 @@ internal sealed class PackageHost : IAsyncDisposable
                     backend.SetStoreAsync(key, value, CancellationToken.None);
                 }
 
+                foreach (var (key, value) in before?.Test.Backend.Options.ToArray() ?? [])
+                {
+                    backend.SetOptionAsync(key, value, CancellationToken.None);
+                }
+
                 prepare?.Invoke(plugins);
             },
-            static options => options with { SkipsMissing = true, IsMissed = static _ => true },
-            configure: static services =>
-                services.AddSingleton(new PackageOptions { VersionMismatchGracePeriod = TimeSpan.Zero, UpgradeWatchSeconds = 0 }));
+            options => options with
+            {
+                SkipsMissing = true, IsMissed = static _ => true, MaxStoreCopyBytes = maxCopyBytes ?? options.MaxStoreCopyBytes,
+            },
+            configure: static services => services.AddSingleton(
+                new PackageOptions { VersionMismatchGracePeriod = TimeSpan.Zero, UpgradeWatchSeconds = 0, ArrivalTime = TimeSpan.Zero }));
         await host.Test.Host.WhenSettledAsync(CancellationToken.None).WaitAsync(Eventually.Limit);
         return host;
     }

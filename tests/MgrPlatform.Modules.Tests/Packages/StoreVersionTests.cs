@@ -18,12 +18,12 @@ public sealed class StoreVersionTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_upgrade_that_migrates_is_announced_and_only_force_undoes_it()
+    public async Task An_upgrade_that_migrates_is_announced_and_a_plain_rollback_is_refused()
     {
         await using var host = await StartAsync();
         var second = Package(host, 2);
         Assert.Matches(
-            "from version 1 to 2, which cannot be undone.*\nnote: the module's level changes from 0.6 to 0.7\nDry run",
+            "from version 1 to 2, after making a copy.*\nnote: the module's level changes from 0.6 to 0.7\nDry run",
             await host.AskAsync("module upgrade hello --dry-run", second));
         Assert.True((bool?)JsonNode.Parse(await host.AskAsync("module upgrade hello --dry-run --format json", second))!["irreversible"]);
 
@@ -39,11 +39,11 @@ public sealed class StoreVersionTests
     }
 
     [Fact]
-    public async Task A_failed_migration_is_not_rolled_back_and_a_corrected_package_repeats_it()
+    public async Task A_failed_migration_without_a_copy_is_not_rolled_back_and_a_corrected_package_repeats_it()
     {
         await using var host = await StartAsync();
 
-        var result = await host.SayAsync("module upgrade hello --watch-seconds 600", Package(host, 2, BrokenStep));
+        var result = await host.SayAsync("module upgrade hello --watch-seconds 600 --no-data-copy", Package(host, 2, BrokenStep));
 
         const string Explanation = $"(?s)step broke.*not rolled back, because {Conflict}.*module rollback hello --force";
         Assert.False(result.IsSuccess);

@@ -36,6 +36,6 @@ internal static class LevelTable
         ("checked_conventions", "0.8", "dotnet",
             "'ConfigureServices', 'ValidateOnStart' and JSON options apply, and 'check' fails for an ignored convention."),
         ("exclusive_changes", "0.9", null,
-            "In a reload, the new code changes the cluster or its store only after the old code has exited."),
+            "A constructor acts only after the old code has exited, and cannot write to the store before a migration."),
     ];
 }

@@ -1,0 +1,98 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Modules.Backend;
+
+/// <summary>
+/// Stores values that are larger than one key of the monitors, as the keys <c>PREFIX/UPLOAD/0</c>, <c>PREFIX/UPLOAD/1</c> and so on.
+/// </summary>
+/// <param name="prefix">It is outside <c>mgr/</c>, so that no manager caches the pieces.</param>
+internal sealed class KeyPieces(IModuleBackend backend, TimeProvider time, string prefix)
+{
+    private const int MaxPieceSize = 64 * 1024; // Ceph's default of mon_config_key_max_entry_size.
+    private const int MinPieceSize = 1024;
+    private const int AtOnce = 32; // They share a commit.
+
+    /// <summary>The store has no compare-and-swap: a younger upload may be in progress at a manager that has replaced this one.</summary>
+    private static readonly TimeSpan Abandoned = TimeSpan.FromHours(1);
+
+    /// <summary>For writes that should share a commit.</summary>
+    public static ParallelOptions Together(CancellationToken token) =>
+        new() { MaxDegreeOfParallelism = AtOnce, CancellationToken = token };
+
+    /// <summary>A unique name that begins with the time.</summary>
+    public string NewUpload() => $"{time.GetUtcNow().ToUnixTimeSeconds()}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+
+    /// <returns>The number of pieces.</returns>
+    public async Task<int> WriteAsync(string upload, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        var size = MaxPieceSize;
+        while (true)
+        {
+            try
+            {
+                await WritePieceAsync(0, cancellationToken);
+                break;
+            }
+            catch (CommandException error) when (error.Errno == Errno.FileTooBig && size > MinPieceSize)
+            {
+                size /= 2; // The monitors' limit is their option, which a manager does not see.
+            }
+        }
+
+        var pieces = (bytes.Length + size - 1) / size;
+        await Parallel.ForAsync(1, pieces, Together(cancellationToken), WritePieceAsync);
+        return pieces;
+
+        async ValueTask WritePieceAsync(int piece, CancellationToken token) => await backend.KeyAsync(
+            "set", $"{prefix}{upload}/{piece}", bytes[(piece * size)..Math.Min(bytes.Length, (piece + 1) * size)], token);
+    }
+
+    public async Task ReadAsync(string upload, int pieces, Stream target, long maxBytes, CancellationToken cancellationToken)
+    {
+        for (var piece = 0; piece < pieces && target.Length < maxBytes; piece++)
+        {
+            var bytes = await backend.KeyAsync("get", $"{prefix}{upload}/{piece}", default, cancellationToken);
+            await target.WriteAsync(bytes, cancellationToken);
+        }
+    }
+
+    /// <summary>Whether the monitors accept a single value of this length. Only an attempt can tell.</summary>
+    public async Task<bool> FitsInOneKeyAsync(int length, CancellationToken cancellationToken)
+    {
+        if (length <= MinPieceSize)
+        {
+            return true;
+        }
+
+        var key = $"{prefix}{NewUpload()}/0";
+        try
+        {
+            await backend.KeyAsync("set", key, new byte[length], cancellationToken);
+        }
+        catch (CommandException error) when (error.Errno == Errno.FileTooBig)
+        {
+            return false;
+        }
+
+        await backend.KeyAsync("rm", key, default, cancellationToken);
+        return true;
+    }
+
+    /// <summary>The keys of all pieces, by upload.</summary>
+    public async Task<ILookup<string, string>> ListAsync(CancellationToken cancellationToken)
+    {
+        var listed = await backend.AskMonitorsAsync(new JsonObject { ["prefix"] = "config-key ls" }, default, cancellationToken);
+        return JsonNode.Parse(listed.Span)!.AsArray().GetValues<string>()
+            .Where(key => key.StartsWith(prefix, StringComparison.Ordinal))
+            .ToLookup(key => key[prefix.Length..].Split('/')[0]);
+    }
+
+    /// <summary>The upload began so long ago that no manager is still writing it.</summary>
+    public bool IsAbandoned(string upload) =>
+        long.TryParse(upload.Split('-')[0], out var begun) && begun < (time.GetUtcNow() - Abandoned).ToUnixTimeSeconds();
+
+    public Task RemoveAsync(IEnumerable<string> keys, CancellationToken cancellationToken) =>
+        Parallel.ForEachAsync(keys, Together(cancellationToken), async (key, token) => await backend.KeyAsync("rm", key, default, token));
+}

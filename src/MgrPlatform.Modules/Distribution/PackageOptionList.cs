@@ -1,0 +1,77 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Secrets;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary>The arguments <c>--option</c> and <c>--reset-option</c>. A null value stands for the latter.</summary>
+internal static class PackageOptionList
+{
+    /// <exception cref="CommandException">An argument is malformed, or names an option twice.</exception>
+    public static Dictionary<string, string?> Read(CommandRequest request)
+    {
+        Dictionary<string, string?> options = new(StringComparer.Ordinal);
+        foreach (var pair in Words(request, "option").Select(static word => word.Split('=', 2)))
+        {
+            // The word is not quoted, because it may be a password whose name was forgotten.
+            Add(pair[0], pair.Length == 2 ? pair[1] : throw new CommandException(Errno.Invalid, "write each --option as NAME=VALUE"));
+        }
+
+        foreach (var name in Words(request, "reset_option"))
+        {
+            Add(name, null);
+        }
+
+        return options;
+
+        void Add(string name, string? value)
+        {
+            if (name.Length == 0 || !name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-' or '.'))
+            {
+                throw new CommandException(
+                    Errno.Invalid, $"'{ModuleText.Printable(name)}' is not the name of an option; omit the prefix mgr/MODULE/");
+            }
+
+            if (!options.TryAdd(name, value))
+            {
+                throw new CommandException(Errno.Invalid, $"the option '{name}' is given twice");
+            }
+        }
+    }
+
+    /// <param name="declarations">Null if the code has not been loaded, so that only stored secrets are known.</param>
+    /// <exception cref="CommandException">One of the options is secret.</exception>
+    public static void RefuseSecrets(
+        Dictionary<string, string?> options, string module, ModuleDeclarations? declarations, ModuleSecrets secrets)
+    {
+        if (options.Keys.FirstOrDefault(name => secrets.IsSecret(module, declarations, name)) is { } secret)
+        {
+            throw new CommandException(
+                Errno.Invalid, $"the option '{secret}' is secret, so nothing was changed; use 'ceph module secret set {module} {secret}'");
+        }
+    }
+
+    /// <returns>The values as they are stored, such as <c>true</c> for <c>yes</c>.</returns>
+    /// <exception cref="CommandException">The code does not declare one of the options, or does not allow its value.</exception>
+    public static Dictionary<string, string?> Validate(Dictionary<string, string?> options, string module, ModuleDeclarations declarations)
+    {
+        var table = new OptionTable(module, declarations.Options);
+        try
+        {
+            return options.ToDictionary(
+                static option => option.Key,
+                option => option.Value is null ? null : OptionChange.Of(module, table, option.Key, option.Value, stored: null).Text);
+        }
+        catch (ModuleCallException error)
+        {
+            throw new CommandException(Errno.Invalid, $"nothing was changed, because of an invalid option: {error.Message}");
+        }
+    }
+
+    private static IEnumerable<string> Words(CommandRequest request, string name) =>
+        request.Command[name] is JsonArray words ? words.Select(static word => $"{word}") : [];
+}

@@ -1,0 +1,12 @@
+using System.Text.Json.Serialization;
+
+namespace MgrPlatform.Modules.Lifecycle.Data;
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(PendingChange))]
+[JsonSerializable(typeof(StoreCopyRecord))]
+internal sealed partial class DataJson : JsonSerializerContext;

@@ -1,0 +1,81 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Unicode;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Storage;
+
+namespace MgrPlatform.Modules.Lifecycle.Data;
+
+/// <summary>Reads or replaces all keys of one module, byte for byte.</summary>
+internal sealed class ModuleStore(IModuleBackend backend, string module)
+{
+    private IEnumerable<KeyValuePair<string, string>> Pairs => backend.Store.Below(StoreKey.PrefixOf(module));
+
+    /// <summary>The length of its keys and values.</summary>
+    public long CountBytes() =>
+        Pairs.Sum(static pair => (long)Encoding.UTF8.GetByteCount(pair.Key) + Encoding.UTF8.GetByteCount(pair.Value));
+
+    /// <summary>A hash that changes with every key and value.</summary>
+    public string ComputeDigest()
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var length = new byte[sizeof(int)];
+        foreach (var bytes in Pairs.SelectMany(static pair => new[] { pair.Key, pair.Value }).Select(Encoding.UTF8.GetBytes))
+        {
+            BinaryPrimitives.WriteInt32LittleEndian(length, bytes.Length);
+            hash.AppendData(length);
+            hash.AppendData(bytes);
+        }
+
+        return Convert.ToHexStringLower(hash.GetHashAndReset());
+    }
+
+    /// <summary>The keys and their version at one moment.</summary>
+    public async Task<StoreExport> ReadAsync(CancellationToken cancellationToken)
+    {
+        var store = backend.Store;
+        Dictionary<string, byte[]> values = new(StringComparer.Ordinal);
+        foreach (var (key, text) in store.Below(StoreKey.PrefixOf(module)))
+        {
+            // The manager's copy has this character in place of bytes that are not UTF-8, which an operator can store.
+            values[key] = text.Contains('\uFFFD', StringComparison.Ordinal)
+                ? (await backend.KeyAsync("get", StoreKey.Of(module, key), default, cancellationToken)).ToArray()
+                : Encoding.UTF8.GetBytes(text);
+        }
+
+        var version = StoreVersionRecord.Records.Find(store, module).Value;
+        var form = LevelRecord.Records.Find(store, module).Value?.StoredJson;
+        return new StoreExport(module, version?.Version ?? 1, version?.MigratingFrom, form, values);
+    }
+
+    /// <summary>Writes only what differs, so it can be repeated after an interruption. The version is written last.</summary>
+    public async Task ReplaceAsync(StoreExport wanted, CancellationToken cancellationToken)
+    {
+        var present = await ReadAsync(cancellationToken);
+        var changed = wanted.Values.Keys.Union(present.Values.Keys).Where(key => !IsSame(present, wanted, key));
+        await Parallel.ForEachAsync(
+            changed, KeyPieces.Together(cancellationToken), (key, token) => WriteAsync(key, wanted.Values.GetValueOrDefault(key), token));
+        if (wanted.StoredJson is { } form && form != present.StoredJson)
+        {
+            await LevelRecord.Records.PutAsync(backend, module, new LevelRecord(LevelRecord.CurrentFormat, form), cancellationToken);
+        }
+
+        var version = new StoreVersionRecord(StoreVersionRecord.CurrentFormat, wanted.StoreVersion, wanted.MigratingFrom);
+        await StoreVersionRecord.Records.PutAsync(backend, module, version, cancellationToken);
+    }
+
+    public static bool HaveSameValues(StoreExport one, StoreExport other) =>
+        one.Values.Count == other.Values.Count && one.Values.Keys.All(key => IsSame(one, other, key));
+
+    private static bool IsSame(StoreExport one, StoreExport other, string key) =>
+        one.Values.TryGetValue(key, out var first) && other.Values.TryGetValue(key, out var second) && first.SequenceEqual(second);
+
+    private async ValueTask WriteAsync(string key, byte[]? value, CancellationToken cancellationToken)
+    {
+        var stored = StoreKey.Of(module, key);
+        await (value is null || Utf8.IsValid(value)
+            ? backend.SetStoreAsync(stored, value is null ? null : Encoding.UTF8.GetString(value), cancellationToken)
+            : backend.KeyAsync("set", stored, value, cancellationToken));
+    }
+}

@@ -1,0 +1,59 @@
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Storage;
+
+namespace MgrPlatform.Modules.Lifecycle.Data;
+
+/// <summary>
+/// Options and data that a module must get before its next run starts. They need many writes, and the monitors have no transactions, so
+/// this record is stored first and deleted last. Its name is <c>MODULE/ID</c>.
+/// </summary>
+/// <param name="Package">
+/// The checksum of the package that the change belongs to. It is in force only while the module's <see cref="Installation"/> names its ID,
+/// so one write commits code, options and data. Null for an import, which is in force at once.
+/// </param>
+/// <param name="Options">A null value removes the option.</param>
+/// <param name="Data">It replaces the module's store.</param>
+/// <param name="SkipsCopy">The operator wants no copy of the data that is replaced.</param>
+internal sealed record PendingChange(
+    int Format, string Id, string? Package = null, Dictionary<string, string?>? Options = null, StoreCopy? Data = null,
+    bool SkipsCopy = false)
+{
+    public const int CurrentFormat = 1;
+
+    public static readonly RecordSet<PendingChange> Records = new("mgr/.changes/", CurrentFormat, DataJson.Default.PendingChange)
+    {
+        IsValid = static (name, record) => name.EndsWith($"/{record.Id}", StringComparison.Ordinal),
+        Fallback = "The module does not start, because its options or data may be half changed; check them, and remove the key",
+        IsPurged = true,
+    };
+
+    /// <summary>The changes that are in force, oldest first. There are two only if an import has taken over from another change.</summary>
+    public static List<PendingChange> InForce(KeySnapshot store, string module)
+    {
+        var stored = Records.List(store, $"{module}/").Select(static pair => pair.Record).ToList();
+        var committed = stored.Count == 0 ? null : PackageRecords.Installations.Find(store, module).Value?.Change;
+        return [.. stored.Where(change => change.Id == committed), .. stored.Where(static change => change.Package is null)];
+    }
+
+    public static PendingChange? Find(KeySnapshot store, string module) => InForce(store, module).LastOrDefault();
+
+    /// <summary>Why this code must not start; null if it may.</summary>
+    public static string? FindConflict(KeySnapshot store, Plugin plugin)
+    {
+        var problems = Records.NamesOf(store, plugin.Name).Select(name => Records.FindProblem(store, name));
+        if (problems.OfType<string>().FirstOrDefault() is { } problem)
+        {
+            return $"a change of its options or data is unfinished, and {problem}";
+        }
+
+        return Find(store, plugin.Name) is { Data: not null } ? "its stored data is being replaced" : null;
+    }
+
+    /// <summary>False for the code that the change's package replaces.</summary>
+    public bool IsFor(Plugin plugin) => Package is null || Package == Installation.ChecksumOf(plugin.Folder);
+
+    /// <summary>What the options are once this change is made.</summary>
+    public KeySnapshot ApplyTo(KeySnapshot options, string module) =>
+        (Options ?? []).Aggregate(options, (changed, option) => changed.With(StoreKey.Of(module, option.Key), option.Value));
+}

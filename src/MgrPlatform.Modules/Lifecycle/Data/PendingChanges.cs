@@ -1,0 +1,147 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
+using Microsoft.Extensions.Logging;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Lifecycle.Data;
+
+/// <summary>Carries out each <see cref="PendingChange"/>. Thread-safe.</summary>
+internal sealed partial class PendingChanges(HostEnvironment env, ModuleDirectory modules, HostSignals signals)
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Task<string?>> _attempts = new(StringComparer.Ordinal);
+
+    /// <summary>Why the last attempt for this module has failed; null if it has not.</summary>
+    public string? FindProblem(string module) => LastAttempt(module) is { IsCompletedSuccessfully: true } done ? done.Result : null;
+
+    public bool IsBusy(string module) => LastAttempt(module) is { IsCompleted: false };
+
+    public Task WhenIdleAsync()
+    {
+        lock (_lock)
+        {
+            return Task.WhenAll(_attempts.Values);
+        }
+    }
+
+    /// <summary>Makes the change, or joins the attempt in progress. No run of the module may be able to act meanwhile.</summary>
+    /// <param name="isWanted">A run makes only the change that belongs to its code.</param>
+    /// <returns>Null when no such change is left, or else the reason.</returns>
+    public async Task<string?> FinishAsync(string module, Func<PendingChange, bool> isWanted)
+    {
+        // An attempt continues when another command replaces its change, and nothing may start until its last write is over.
+        while (IsBusy(module) || FindWanted() is not null)
+        {
+            Task<string?> attempt;
+            lock (_lock)
+            {
+                if (!IsBusy(module) && FindWanted() is { } change)
+                {
+                    _attempts[module] = Task.Run(() => AttemptAsync(module, change));
+                }
+
+                attempt = LastAttempt(module) ?? Task.FromResult<string?>(null);
+            }
+
+            if (await attempt is { } problem && FindWanted() is not null)
+            {
+                return problem;
+            }
+        }
+
+        return null;
+
+        PendingChange? FindWanted() => PendingChange.Find(env.Backend.Store, module) is { } found && isWanted(found) ? found : null;
+    }
+
+    private Task<string?>? LastAttempt(string module)
+    {
+        lock (_lock)
+        {
+            return _attempts.GetValueOrDefault(module);
+        }
+    }
+
+    private async Task<string?> AttemptAsync(string module, PendingChange change)
+    {
+        var what = change.Data is null ? "its options could not be changed" : "its stored data could not be replaced";
+        try
+        {
+            await MakeAsync(module, change, signals.Stopping);
+            return null;
+        }
+        catch (OperationCanceledException) when (signals.Stopping.IsCancellationRequested)
+        {
+            return $"{what}, because the manager is stopping";
+        }
+        catch (Exception error) when (error is CommandException or ModuleCallException or InvalidDataException)
+        {
+            NotMade(env.Logger, module, what, error.Message);
+            return $"{what}: {error.Message}";
+        }
+    }
+
+    private async Task MakeAsync(string module, PendingChange change, CancellationToken cancellationToken)
+    {
+        var backend = env.Backend;
+        var inForce = PendingChange.InForce(backend.Store, module);
+        var replaced = inForce.Take(inForce.FindIndex(other => other.Id == change.Id));
+
+        // Right after a failover, this manager may still see a change that is finished. Repeating it would undo later writes.
+        var key = $"{PendingChange.Records.Prefix}{module}/{change.Id}";
+        var copies = new StoreCopies(env, module);
+        if ((await backend.ReadStoreAsync(key, cancellationToken)).ContainsKey(key))
+        {
+            if (change.Data is { } data)
+            {
+                await ReplaceDataAsync(module, copies, change, data, cancellationToken);
+            }
+
+            foreach (var (name, value) in change.Options ?? [])
+            {
+                if (backend.Options.GetValueOrDefault(StoreKey.Of(module, name)) != value)
+                {
+                    await backend.SetOptionAsync(StoreKey.Of(module, name), value, cancellationToken);
+                }
+            }
+        }
+
+        // Its own record goes last, or a change that it has replaced would come into force.
+        List<PendingChange> finished = [.. replaced, change];
+        foreach (var each in finished)
+        {
+            await PendingChange.Records.RemoveAsync(backend, $"{module}/{each.Id}", cancellationToken);
+        }
+
+        await copies.SweepAsync(finished.Select(static each => each.Data).OfType<StoreCopy>(), cancellationToken);
+    }
+
+    private async Task ReplaceDataAsync(
+        string module, StoreCopies copies, PendingChange change, StoreCopy data, CancellationToken cancellationToken)
+    {
+        var wanted = await copies.LoadAsync(data, cancellationToken);
+        var present = await copies.Store.ReadAsync(cancellationToken);
+        var isKept = copies.Record.Copies.Any(copy => copy.Change == change.Id);
+        var isWorthless = copies.IsMigrationUnfinished || present.Values.Count == 0 || ModuleStore.HaveSameValues(present, wanted);
+        if (!change.SkipsCopy && !isKept && !isWorthless)
+        {
+            var reason = change.Package is null ? "before an import" : "before a rollback";
+            await copies.KeepAsync(present, reason, change.Id, cancellationToken);
+        }
+
+        await copies.Store.ReplaceAsync(wanted, cancellationToken);
+
+        // The state that the last run had in memory belongs to the data that is gone.
+        var agent = modules.Find(module);
+        agent?.Runs.Phases.HandOver.Discard();
+        var news = $"its stored data was replaced ({data.Describe()})";
+        agent?.Log.Write(LogLevel.Information, ModuleLog.HostSource, news);
+        env.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "info", $"Module {module}: {news}"));
+    }
+
+    [LoggerMessage(EventId = 4049, Level = LogLevel.Warning, Message = "Module {Module}: {What}: {Reason}; retrying")]
+    private static partial void NotMade(ILogger logger, string module, string what, string reason);
+}

@@ -1,0 +1,16 @@
+using System.Globalization;
+using MgrPlatform.Modules.Storage;
+
+namespace MgrPlatform.Modules.Lifecycle.Data;
+
+/// <summary>Where a copy of a module's store is. Its pieces hold a <see cref="StoreExport"/>, compressed with gzip.</summary>
+/// <param name="Pieces">0 for an empty store.</param>
+/// <param name="Reason">Completes the phrase "made …".</param>
+/// <param name="Change">The <see cref="PendingChange"/> that replaced this data, so that a repeated change makes no second copy.</param>
+internal sealed record StoreCopy(
+    string Upload, int Pieces, string Sha256, int StoreVersion, int Keys, DateTimeOffset Time, string Reason, int? MigratingFrom = null,
+    string? Change = null)
+{
+    public string Describe() => string.Create(
+        CultureInfo.InvariantCulture, $"version {StoreVersion}, {Keys} key(s), made {Time.UtcDateTime:yyyy-MM-ddTHH:mm:ssZ} {Reason}");
+}

@@ -1,0 +1,57 @@
+using MgrPlatform.Modules.Lifecycle.Data;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>
+/// The one definition of "works": the wanted code, with the wanted options and data, has been serving for some time. The state
+/// <c>running</c> says less. It begins before <c>serve</c>, and lasts through a migration or a failed reload.
+/// </summary>
+/// <param name="ServingFor">Null unless the installed version serves with its options and data.</param>
+/// <param name="Problem">Why it does not work, apart from that time. A complete sentence, or null.</param>
+internal sealed record Readiness(TimeSpan? ServingFor, string? Problem)
+{
+    /// <summary>The last attempt has failed, and no other one is in progress.</summary>
+    public bool HasFailed { get; init; }
+
+    /// <summary>Its data is being converted or replaced, which may take long and has its own timeout.</summary>
+    public bool IsChangingData { get; init; }
+
+    public static Readiness Of(HostEnvironment env, string module, ModuleAgent? agent)
+    {
+        if (agent is null)
+        {
+            return new Readiness(null, $"this manager does not have module '{module}'");
+        }
+
+        var (standing, run, store) = (agent.Standing, agent.Current, env.Backend.Store);
+        var change = PendingChange.Find(store, module);
+        var installed = PackageRecords.Installations.Find(store, module).Value?.Current;
+        var isInstalled = run is null || installed is null || installed.Sha256 == Installation.ChecksumOf(run.Plugin.Folder);
+        var isServing = run is not null && run.Number == standing.CurrentRun && isInstalled && change is null;
+        var servingFor = isServing ? env.Clock() - standing.ServingSince : null;
+        var problem = agent.Situation.Explanation switch
+        {
+            { Length: > 0 } explanation => explanation,
+            _ when !env.Backend.EnabledModules.Contains(module) => $"module '{module}' is being disabled",
+            _ when !isInstalled => $"module '{module}' still runs version {run!.Plugin.Version} instead of {installed!.Version}",
+            _ when change is not null => $"module '{module}' has not got its new {(change.Data is null ? "options" : "data")} yet",
+            _ when standing.IsLoading => $"module '{module}' is being reloaded",
+            _ when servingFor is null => $"module '{module}' has loaded, and starts when its previous run has exited",
+            _ when standing.IsDoubted => $"module '{module}' was restarted after a failure, and has not served for long enough yet",
+            _ => null,
+        };
+        var isDown = standing.State is ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported;
+        return new Readiness(servingFor, problem)
+        {
+            HasFailed = !standing.IsLoading && (isDown || standing.ReloadProblem.Length > 0),
+            IsChangingData = run?.Phase == RunPhase.Migrating || (change?.Data is not null && standing.BlockedBy is null),
+        };
+    }
+
+    public bool WorksAfter(TimeSpan duration) => Problem is null && ServingFor >= duration;
+
+    /// <summary>For a module that does not work.</summary>
+    public string Explain(string module) => Problem ?? $"module '{module}' has been serving for only {ServingFor?.TotalSeconds:0.#} s";
+}

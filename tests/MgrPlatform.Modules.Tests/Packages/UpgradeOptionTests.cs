@@ -1,0 +1,115 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using MgrPlatform.Commands;
+using MgrPlatform.TestKit;
+
+namespace MgrPlatform.Modules.Tests.Packages;
+
+/// <summary>Options that arrive with a package, and <c>module wait</c>.</summary>
+[Trait("tier", "slow")]
+public sealed class UpgradeOptionTests
+{
+    private const string Days = "mgr/hello/days";
+
+    private const string Declared = """
+        MODULE_OPTIONS = [{'name': 'days', 'type': 'int', 'default': 30, 'max': 400}, {'name': 'token', 'secret': True}]
+            def __init__(self, *a): super().__init__(*a); self.days = self.get_module_option('days'); 1 / self.days
+            def migrate_store(self, old): self.set_store('migrated', str(self.get_module_option('days')))
+            def serve(self): self.set_store('served', self.get_store('served', '') + '%d;' % self.days); 1 / (self.days - 13)
+        """;
+
+    [Fact]
+    public async Task The_first_run_and_its_migration_see_the_options_and_a_rollback_restores_the_old_ones()
+    {
+        await using var host = await StartAsync();
+
+        await host.AskAsync("module upgrade hello --option days=365 --reset-option log_level", Package(host, "2.0.0", storeVersion: 2));
+
+        Assert.Equal("365", host.Test.Backend.Store["mgr/hello/migrated"]);
+        await ServedAsync(host, "7;365;");
+        Assert.Equal([$"{Days}=365"], Options(host));
+        await host.AskAsync("module rollback hello --restore-data");
+        await ServedAsync(host, "7;7;");
+        Assert.Equal([$"{Days}=7", "mgr/hello/log_level=info"], Options(host));
+    }
+
+    [Theory]
+    [InlineData("--option days=999", "cannot be '999'")]
+    [InlineData("--option day=1", "did you mean 'days'")]
+    [InlineData("--option days", "NAME=VALUE")]
+    [InlineData("--option mgr/hello/days=1", "omit the prefix")]
+    [InlineData("--option days=1 --reset-option days", "given twice")]
+    [InlineData("--option token=abc", "module secret set hello token")]
+    [InlineData("--option days=0", "ZeroDivisionError")]
+    public async Task An_invalid_option_fails_the_upgrade_while_the_old_code_still_runs(string arguments, string reason)
+    {
+        await using var host = await StartAsync();
+        var options = Options(host);
+
+        await host.RefusesAsync($"module upgrade hello {arguments}", Package(host, "1.1.0"), reason);
+
+        await host.AskAsync("module wait hello --seconds 0");
+        Assert.Equal("1.0.0", await host.AskAsync("hello"));
+        Assert.Equal(options, Options(host));
+        Assert.Equal(0, host.Test.Module("hello").Restarts);
+    }
+
+    [Fact]
+    public async Task An_automatic_rollback_restores_the_options_before_the_old_code_starts()
+    {
+        await using var host = await StartAsync();
+
+        await host.RefusesAsync("module upgrade hello --watch-seconds 600 --option days=13", Package(host, "1.1.0"), "1.0.0 was restored");
+
+        await ServedAsync(host, "7;(13;)+7;");
+        Assert.Equal("7", host.Test.Backend.Options[Days]);
+    }
+
+    [Fact]
+    public async Task A_disabled_module_gets_its_options_at_once_and_a_repeated_command_changes_nothing()
+    {
+        await using var host = await PackageHost.StartAsync();
+        var package = Package(host, "1.0.0");
+
+        await host.AskAsync("module install --no-enable --option days=7", package);
+
+        Assert.Equal([$"{Days}=7"], Options(host));
+        Assert.Matches("was installed already", await host.AskAsync("module install --no-enable --option days=7", package));
+        await host.RefusesAsync("module install --no-enable --option days=8", package, "config set mgr mgr/hello/days");
+    }
+
+    [Fact]
+    public async Task Wait_fails_for_a_module_that_is_running_but_has_not_taken_its_options()
+    {
+        await using var host = await StartAsync();
+        Assert.Equal("module 'hello' works", await host.AskAsync("module wait hello --seconds 0"));
+        Assert.Equal(-Errno.TimedOut, (await host.SayAsync("module wait hello --seconds 600 --timeout 0")).Code);
+        await host.Test.Backend.SetOptionAsync(Days, "0", TestContext.Current.CancellationToken);
+        await host.RefusesAsync("module reload hello", null, "the old code still runs");
+
+        await host.RefusesAsync("module wait hello", null, "still runs its old code");
+
+        var info = JsonNode.Parse(await host.AskAsync("module info hello"))!;
+        Assert.Equal(("running", false), ((string)info["state"]!, (bool)info["works"]!));
+    }
+
+    private static async Task<PackageHost> StartAsync()
+    {
+        var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install --option days=7 --option log_level=info", Package(host, "1.0.0"));
+        await ServedAsync(host, "7;");
+        return host;
+    }
+
+    private static byte[] Package(PackageHost host, string version, int storeVersion = 1) => host.Package(
+        version, more: Declared, fields: $$""" "store_version": {{storeVersion}}, "level": "0.9", "capabilities": {"store": ["*"]} """);
+
+    private static string[] Options(PackageHost host) => [.. host.Test.Backend.Options.Select(static pair => $"{pair.Key}={pair.Value}")];
+
+    /// <param name="pattern">The values of the option with which each <c>serve</c> has begun.</param>
+    private static Task<string> ServedAsync(PackageHost host, string pattern) => Eventually.SeeAsync(
+        () => host.Test.Backend.Store.GetValueOrDefault("mgr/hello/served", ""),
+        served => Regex.IsMatch(served, $"^{pattern}$"),
+        pattern,
+        TestContext.Current.CancellationToken);
+}
