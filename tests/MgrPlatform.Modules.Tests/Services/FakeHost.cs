@@ -11,6 +11,7 @@ using MgrPlatform.Modules.Schedules;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Tests.Lifecycle;
 using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
 using MgrPlatform.TestKit.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -85,7 +86,9 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
             }
         };
         agent.Post(new ModuleInput.Enabled());
-        await UntilAsync(agent, ModuleState.Running);
+
+        // The state 'running' begins earlier, while calls are still held. A test could then change its script before its call arrives.
+        await Eventually.SeeAsync(() => agent.Current?.Phase, static phase => phase == RunPhase.Serving, "serving", CancellationToken.None);
         return agent;
     }
 
