@@ -5,6 +5,6 @@ const { CommandError, HostError } = require('./lib/errors.js');
 const { JobStep } = require('./lib/jobs.js');
 const { RouteError, RouteResponse } = require('./lib/routes.js');
 const { Findings } = require('./lib/findings.js');
-const { Table } = require('./lib/table.js');
+const { Table, Tables } = require('./lib/table.js');
 
-module.exports = { defineModule, MgrModule, CommandError, Findings, HostError, JobStep, RouteError, RouteResponse, Table };
+module.exports = { defineModule, MgrModule, CommandError, Findings, HostError, JobStep, RouteError, RouteResponse, Table, Tables };

@@ -17,7 +17,7 @@ from typing import Any, Callable, Optional, TypeVar, Union, cast
 from mgrp_runtime import argtypes
 from mgrp_runtime.commands import HandleCommandResult
 from mgrp_runtime.findings import Findings
-from mgrp_runtime.tables import Table
+from mgrp_runtime.tables import Table, Tables
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 
@@ -135,7 +135,7 @@ class Responder:
             try:
                 kind = Format(format) if format else self._default
                 result = func(*args, **kwargs)
-                return result if isinstance(result, (Table, Findings)) else HandleCommandResult(0, self._write(result, kind), "")
+                return result if isinstance(result, (Table, Tables, Findings)) else HandleCommandResult(0, self._write(result, kind), "")
             except ErrorResponse as e:
                 return e.format_response()
             except (UnsupportedFormat, ValueError) as e:

@@ -15,11 +15,12 @@ namespace MgrPlatform.PluginSdk;
 /// <para>Return types:</para>
 /// <list type="bullet">
 /// <item>A <c>string</c> is printed unchanged.</item>
-/// <item>A <see cref="ResultTable"/> is printed in the requested format.</item>
+/// <item>A <see cref="ResultTable"/> or <see cref="ResultTables"/> is printed in the requested format.</item>
 /// <item>A <see cref="CommandReply"/> sets the code, stdout and stderr.</item>
 /// <item><c>JsonNode</c>, <c>JsonElement</c> and <c>Action&lt;Utf8JsonWriter&gt;</c> give JSON, or YAML for <c>-f yaml</c>.</item>
 /// <item>Any other object gives its public properties with snake_case names, as JSON or YAML.</item>
-/// <item><c>void</c> and <c>Task</c> give success with no output.</item>
+/// <item><c>void</c> and <c>Task</c> give success with no output. Below level 0.9, the value of a returned
+/// <c>Task&lt;T&gt;</c> is printed.</item>
 /// </list>
 /// </summary>
 /// <param name="prefix">The command's prefix, such as <c>fs status</c>.</param>

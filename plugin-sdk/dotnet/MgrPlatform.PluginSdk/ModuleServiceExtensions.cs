@@ -25,7 +25,7 @@ public static class ModuleServiceExtensions
         var source = new Source<T>();
         services.AddSingleton<OptionsSource>(source);
         services.AddSingleton<IOptionsChangeTokenSource<T>>(source);
-        return services.AddOptions<T>().Configure<ModuleHost>(static (options, host) => new OptionTable([options]).Apply(host.Options));
+        return services.AddOptions<T>().Configure<ModuleHost>(static (options, host) => OptionTable.Of(options).Apply(host.Options));
     }
 
     private sealed class Source<T>() : OptionsSource(new T()), IOptionsChangeTokenSource<T>

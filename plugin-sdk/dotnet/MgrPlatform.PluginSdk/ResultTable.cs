@@ -12,6 +12,9 @@ public abstract class ResultTable
     {
     }
 
+    /// <summary>Whether its JSON is more than its rows, because the manager adds totals and rounds.</summary>
+    internal abstract bool NeedsRendering { get; }
+
     /// <summary>Starts a table that has no columns yet.</summary>
     /// <typeparam name="TRow">The type of a row.</typeparam>
     /// <param name="rows">The rows, in the order in which they are printed.</param>

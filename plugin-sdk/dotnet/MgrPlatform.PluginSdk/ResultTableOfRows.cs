@@ -8,8 +8,11 @@ public sealed class ResultTable<TRow> : ResultTable
 {
     private readonly TRow[] _rows;
     private readonly List<Column> _columns = [];
+    private string? _title;
 
     internal ResultTable(TRow[] rows) => _rows = rows;
+
+    internal override bool NeedsRendering => _columns.Exists(static column => column.HasTotal || column.Decimals is not null);
 
     /// <summary>Adds a column of text.</summary>
     /// <param name="key">The column's name in JSON, YAML and XML.</param>
@@ -59,6 +62,34 @@ public sealed class ResultTable<TRow> : ResultTable
     public ResultTable<TRow> Time(string key, Func<TRow, DateTimeOffset?> value, string? title = null) =>
         Add(key, title, "time", row => Cell(value(row)?.ToUnixTimeMilliseconds() / 1000.0));
 
+    /// <summary>Sets the line above the table.</summary>
+    /// <param name="title">The title.</param>
+    /// <returns>This table.</returns>
+    public ResultTable<TRow> WithTitle(string title)
+    {
+        _title = title;
+        return this;
+    }
+
+    /// <summary>Rounds a column of numbers or percentages to a fixed number of digits.</summary>
+    /// <param name="key">A column that was added before.</param>
+    /// <param name="decimals">The number of digits after the point, from 0 to 9.</param>
+    /// <returns>This table.</returns>
+    public ResultTable<TRow> WithDecimals(string key, int decimals)
+    {
+        Find(key).Decimals = decimals;
+        return this;
+    }
+
+    /// <summary>Ends the table with the sums of these columns.</summary>
+    /// <param name="keys">Columns that were added before.</param>
+    /// <returns>This table.</returns>
+    public ResultTable<TRow> WithTotal(params string[] keys)
+    {
+        Array.ForEach(keys, key => Find(key).HasTotal = true);
+        return this;
+    }
+
     internal override JsonObject ToJson()
     {
         if (_columns.Count == 0)
@@ -72,10 +103,17 @@ public sealed class ResultTable<TRow> : ResultTable
             rows.Add(new JsonArray([.. _columns.Select(column => column.Cells[index]?.DeepClone())]));
         }
 
-        var columns = _columns.Select(
-            static column => new JsonObject { ["key"] = column.Key, ["title"] = column.Title, ["kind"] = column.Kind });
-        return new JsonObject { ["columns"] = new JsonArray([.. columns]), ["rows"] = rows };
+        var table = new JsonObject { ["columns"] = new JsonArray([.. _columns.Select(static column => column.ToJson())]), ["rows"] = rows };
+        if (_title is not null)
+        {
+            table["title"] = _title;
+        }
+
+        return table;
     }
+
+    private Column Find(string key) => _columns.Find(column => column.Key == key)
+        ?? throw new ArgumentException($"the table has no column '{key}'; add the column first", nameof(key));
 
     // As a double, a petabyte would be written with an exponent.
     private static JsonValue? Cell(double? value) => value switch
@@ -97,5 +135,26 @@ public sealed class ResultTable<TRow> : ResultTable
         return this;
     }
 
-    private sealed record Column(string Key, string Title, string Kind, JsonValue?[] Cells);
+    private sealed record Column(string Key, string Title, string Kind, JsonValue?[] Cells)
+    {
+        public int? Decimals { get; set; }
+
+        public bool HasTotal { get; set; }
+
+        public JsonObject ToJson()
+        {
+            var json = new JsonObject { ["key"] = Key, ["title"] = Title, ["kind"] = Kind };
+            if (Decimals is { } decimals)
+            {
+                json["decimals"] = decimals;
+            }
+
+            if (HasTotal)
+            {
+                json["total"] = true;
+            }
+
+            return json;
+        }
+    }
 }

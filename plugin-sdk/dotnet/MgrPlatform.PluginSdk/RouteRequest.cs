@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Unicode;
 using MgrPlatform.PluginSdk.Hosting;
 using MgrPlatform.PluginSdk.Hosting.Requests;
 
@@ -48,7 +49,10 @@ public sealed class RouteRequest
     public ReadOnlyMemory<byte> Body { get; }
 
     /// <summary><see cref="Body"/> as UTF-8 text, without a byte order mark.</summary>
-    public string Text => Encoding.UTF8.GetString(Body.Span).TrimStart('\uFEFF');
+    /// <exception cref="CommandException">From level 0.9, the text is invalid. Unless it is caught, the status is 400.</exception>
+    public string Text => _rules.RequiresValidText && !Utf8.IsValid(Body.Span)
+        ? throw new CommandException(ErrorCode.Invalid, "the request's body is not UTF-8")
+        : Encoding.UTF8.GetString(Body.Span).TrimStart('\uFEFF');
 
     /// <summary>
     /// Reads the body as JSON, like a parameter of that type. Below level 0.8, it reads only snake_case names, and also sets properties

@@ -330,7 +330,7 @@ public sealed class ConformanceModule : MgrModule
     protected override Task ConfigChangedAsync(CancellationToken cancellationToken)
     {
         Log.LogInformation("config");
-        return Task.CompletedTask;
+        return Interval == 13 ? throw new InvalidOperationException("options broke") : Task.CompletedTask;
     }
 
     protected override Task ServeAsync(CancellationToken cancellationToken) => _told.Task.WaitAsync(cancellationToken);

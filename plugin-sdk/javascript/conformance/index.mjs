@@ -269,6 +269,9 @@ export default defineModule({
 
   configNotify(changed, mgr) {
     mgr.log.info('config');
+    if (mgr.options.interval === 13) {
+      throw new Error('options broke');
+    }
   },
 
   shutdown(mgr, reason) {

@@ -1,10 +1,10 @@
 'use strict';
 
 const { Buffer, isUtf8 } = require('node:buffer');
-const { CommandError, traceback } = require('./errors.js');
+const { CommandError, summary, traceback } = require('./errors.js');
 const { unknownProperties } = require('./properties.js');
 const { Findings, findingsReply } = require('./findings.js');
-const { Table } = require('./table.js');
+const { Table, Tables, tableMembers } = require('./table.js');
 
 const EINVAL = -22;
 const NOT_ARGUMENTS = new Set(['prefix', 'format', 'target']);
@@ -83,16 +83,21 @@ function answerOf(value, format) {
   if (value instanceof Findings) {
     return findingsReply(value);
   }
-  if (value instanceof Table) {
-    return { retval: 0, stdout: '', stderr: '', table: { columns: value.columns, rows: value.rows } };
+  if (value instanceof Table || value instanceof Tables) {
+    return { retval: 0, stdout: '', stderr: '', ...tableMembers(value) };
   }
-  if (typeof value === 'object' && 'retval' in value && Object.keys(value).every((key) => key === 'retval' || key === 'stdout' || key === 'stderr')) {
+  if (isCommandResult(value)) {
     return explicitAnswer(value);
   }
   if (typeof value === 'function' || typeof value === 'symbol') {
     return fault(`the handler returned a ${typeof value}: return a string, an object, or {retval, stdout, stderr}`);
   }
   return formatted(value, format);
+}
+
+function isCommandResult(value) {
+  return typeof value === 'object' && value !== null && 'retval' in value
+    && Object.keys(value).every((key) => key === 'retval' || key === 'stdout' || key === 'stderr');
 }
 
 function explicitAnswer({ retval, stdout = '', stderr = '' }) {
@@ -110,7 +115,7 @@ function explicitAnswer({ retval, stdout = '', stderr = '' }) {
 
 function formatted(value, format) {
   if (format !== undefined && !['json', 'json-pretty', 'plain', 'yaml'].includes(format)) {
-    return fault(`format "${format}" is not supported: use json or json-pretty`);
+    return refusal(`format "${format}" is not supported: use json or json-pretty`);
   }
   let text;
   try {
@@ -133,24 +138,29 @@ function stdoutOf(value) {
   return isUtf8(bytes) ? { stdout: bytes.toString('utf8') } : { stdout_base64: bytes.toString('base64') };
 }
 
-/** The answer to a command whose handler has a bug. */
-function fault(sentence) {
-  return { retval: EINVAL, stdout: '', stderr: sentence };
+/** The answer to a command whose handler has a bug. The manager logs and counts it. */
+function fault(message, trace = message) {
+  return { ...refusal(trace), failure: message };
+}
+
+/** The answer to a caller's mistake. */
+function refusal(message) {
+  return { retval: EINVAL, stdout: '', stderr: message };
 }
 
 function answerOfThrown(error) {
   return error instanceof CommandError
     ? { retval: error.errno, stdout: '', stderr: error.message }
-    : fault(traceback(error));
+    : fault(summary(error), traceback(error));
 }
 
 /** Refuses an answer beyond the limit: the reader is told, and the module's author too. */
 function withinLimit(answer, limit) {
-  const output = answer.table === undefined ? answer.stdout ?? answer.stdout_base64 : JSON.stringify(answer.table);
+  const output = JSON.stringify(answer.table ?? answer.tables) ?? answer.stdout ?? answer.stdout_base64;
   const bytes = Buffer.byteLength(output) + Buffer.byteLength(answer.stderr) + Buffer.byteLength(JSON.stringify(answer.findings) ?? '');
   return bytes <= limit
     ? answer
     : fault(`the reply has ${bytes} bytes, and the limit is ${limit}: return less data`);
 }
 
-module.exports = { parseSignature, declareCommands, argumentsOf, answerOf, answerOfThrown, withinLimit, fault };
+module.exports = { parseSignature, declareCommands, argumentsOf, answerOf, answerOfThrown, withinLimit, fault, refusal, isCommandResult };

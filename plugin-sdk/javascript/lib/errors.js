@@ -69,10 +69,14 @@ function sentence(error) {
 
 const cut = (text) => (text.length > MAX_CHARS ? `${text.slice(0, MAX_CHARS)}… (cut)` : text);
 
-/** What a failed call into the module answers with. */
-function moduleFault(error, data = {}) {
-  const message = error instanceof Error ? `${error.name}: ${sentence(error)}` : sentence(error);
-  return new RpcError(-32000, message, { errno: error?.errno < 0 ? error.errno : -22, traceback: traceback(error), ...data });
+/** The type and the message of anything that was thrown. */
+function summary(error) {
+  return error instanceof Error ? `${error.name}: ${sentence(error)}` : sentence(error);
 }
 
-module.exports = { CommandError, HostError, RpcError, errnoOf, sentence, traceback, moduleFault };
+/** What a failed call into the module answers with. */
+function moduleFault(error, data = {}) {
+  return new RpcError(-32000, summary(error), { errno: error?.errno < 0 ? error.errno : -22, traceback: traceback(error), ...data });
+}
+
+module.exports = { CommandError, HostError, RpcError, errnoOf, sentence, summary, traceback, moduleFault };

@@ -1,10 +1,16 @@
 'use strict';
 
-const { Buffer } = require('node:buffer');
+const { Buffer, isUtf8 } = require('node:buffer');
+const { answerOf, isCommandResult } = require('./commands.js');
+const { CommandError, errnoOf } = require('./errors.js');
 const { Findings, findingsReply } = require('./findings.js');
 const { unknownProperties } = require('./properties.js');
+const { Table, Tables, needsRendering, tableMembers } = require('./table.js');
 
 const SIGNATURE = /^(GET|POST|PUT|PATCH|DELETE) +(\/\S*)$/;
+const STATUS_BY_ERRNO = {
+  EINVAL: 400, EPERM: 403, EACCES: 403, ENOENT: 404, EEXIST: 409, EBUSY: 409, EOPNOTSUPP: 501, EAGAIN: 503, ETIMEDOUT: 504,
+};
 
 /** @typedef {{status: number, headers: Record<string, string>, json?: unknown, body?: string, body_base64?: string}} WireResponse */
 /** @typedef {{method: string, path: string, desc: string, perm: string}} RouteDeclaration */
@@ -65,11 +71,16 @@ function declareRoutes(routes, handlerOf) {
   return declared;
 }
 
-/** @param {Record<string, any>} sent The parameters of the host's request. @param {AbortSignal} signal */
-function requestOf(sent, signal) {
+/** @param {Record<string, any>} sent The parameters of the host's request. @param {AbortSignal} signal @param {string[]} rules */
+function requestOf(sent, signal, rules) {
   const body = typeof sent.body_base64 === 'string' ? Buffer.from(sent.body_base64, 'base64') : Buffer.from(sent.body ?? '', 'utf8');
   const query = Object.entries(sent.query ?? {}).flatMap(([name, values]) => values.map((/** @type {string} */ value) => [name, value]));
-  const text = () => body.toString('utf8').replace(/^\uFEFF/, '');
+  function text() {
+    if (rules.includes('request_charset') && !isUtf8(body)) {
+      throw new RouteError(400, "the request's body is not UTF-8");
+    }
+    return body.toString('utf8').replace(/^\uFEFF/, '');
+  }
   return {
     method: sent.method,
     path: sent.path,
@@ -108,16 +119,41 @@ function responseOf(result) {
   if (typeof body === 'function' || typeof body === 'symbol' || tag === 'Response') {
     throw new TypeError('a route must return a JSON value, a string, a Buffer or a RouteResponse');
   }
+  if ((body instanceof Table || body instanceof Tables) && needsRendering(body)) {
+    return { status, headers, json: body, ...tableMembers(body) };
+  }
   return { status, headers, json: body, ...(body instanceof Findings && { findings: findingsReply(body).findings }) };
 }
 
-/** @param {Function} handler @param {Record<string, any>} sent @param {object} mgr @param {AbortSignal} signal */
-async function callRoute(handler, sent, mgr, signal) {
+/** @param {any} result A command's `{retval, stdout, stderr}`. @returns {unknown} The body of the response. */
+function outputOf(result) {
+  const { retval, stderr, failure } = /** @type {{retval: number, stderr: string, failure?: string}} */ (answerOf(result));
+  if (failure !== undefined) {
+    throw new TypeError(failure);
+  }
+  if (retval < 0) {
+    throw new CommandError(retval, stderr);
+  }
+  return result.stdout?.length > 0 ? result.stdout : undefined;
+}
+
+/** @param {number} errno */
+function statusOf(errno) {
+  return Object.entries(STATUS_BY_ERRNO).find(([name]) => errnoOf(name) === errno)?.[1] ?? 500;
+}
+
+/**
+ * @param {Function} handler @param {Record<string, any>} sent @param {object} mgr @param {AbortSignal} signal
+ * @param {string[]} rules Those of the module's level.
+ */
+async function callRoute(handler, sent, mgr, signal, rules) {
   try {
-    return responseOf(await handler(requestOf(sent, signal), mgr));
+    const result = await handler(requestOf(sent, signal, rules), mgr);
+    return responseOf(rules.includes('command_results') && isCommandResult(result) ? outputOf(result) : result);
   } catch (error) {
-    if (error instanceof RouteError) {
-      return responseOf(new RouteResponse({ error: error.message }, { status: error.status }));
+    if (error instanceof RouteError || error instanceof CommandError) {
+      const status = error instanceof RouteError ? error.status : statusOf(error.errno);
+      return responseOf(new RouteResponse({ error: error.message }, { status }));
     }
     throw error;
   }

@@ -1,10 +1,10 @@
 'use strict';
 
 const { Buffer } = require('node:buffer');
-const { answerOf, answerOfThrown, argumentsOf, declareCommands, fault, withinLimit } = require('./commands.js');
+const { answerOf, answerOfThrown, argumentsOf, declareCommands, fault, refusal, withinLimit } = require('./commands.js');
 const { KNOWN } = require('./define.js');
 const { Documents } = require('./documents.js');
-const { RpcError, moduleFault, sentence, traceback } = require('./errors.js');
+const { CommandError, RpcError, moduleFault, sentence, summary, traceback } = require('./errors.js');
 const { callJob, declareJobs } = require('./jobs.js');
 const { loadDefinition, placeOf, sourceAt } = require('./load.js');
 const { ModuleLog } = require('./log.js');
@@ -28,6 +28,7 @@ class Runner {
   #load;
   #log;
   #limits = { reply_bytes: 16 * 1024 * 1024 };
+  #rules = [];
   #options;
   #store;
   #clock;
@@ -114,6 +115,7 @@ class Runner {
     }
     const warnings = [];
     this.#work = params.standby ? 'serveStandby' : 'serve';
+    this.#rules = params.rules ?? [];
     this.#limits = { ...this.#limits, ...params.limits };
     this.#host.messageBytes = params.limits?.message_bytes ?? this.#host.messageBytes;
     this.#host.messageDir = params.message_dir;
@@ -237,7 +239,7 @@ class Runner {
   async #command({ cmd, inbuf, inbuf_base64: base64, session = null, deadline_ms: deadlineMs }, signal) {
     const command = this.#commands.get(cmd.prefix);
     if (command === undefined) {
-      return fault(`this module has no command "${cmd.prefix}"`);
+      return refusal(`this module has no command "${cmd.prefix}"`);
     }
     const call = {
       prefix: cmd.prefix,
@@ -276,7 +278,7 @@ class Runner {
     if (route === undefined) {
       throw new RpcError(-32000, `this module has no route "${params.method} ${params.route}"`, { errno: -2 });
     }
-    return this.#inModule(() => callRoute(route.handler, params, this.#mgrFor({ trigger: 'route' }), signal));
+    return this.#inModule(() => callRoute(route.handler, params, this.#mgrFor({ trigger: 'route' }), signal, this.#rules));
   }
 
   // A caller that has its response must also see the metrics that its request has changed.
@@ -313,8 +315,12 @@ class Runner {
     if (!Object.hasOwn(methods, method)) {
       throw new RpcError(-32000, `${this.#mgr?.name} has no method "${method}" for other modules`, { errno: -2 });
     }
-    const value = await this.#inModule(() => this.#handlerOf(methods[method], method)(args, this.#mgr, { caller, kwargs, signal }));
-    return { value: value ?? null };
+    try {
+      return { value: await this.#handlerOf(methods[method], method)(args, this.#mgr, { caller, kwargs, signal }) ?? null };
+    } catch (error) {
+      // Without a trace, the manager does not count the error as a failure.
+      throw error instanceof CommandError ? new RpcError(-32000, summary(error), { errno: error.errno }) : moduleFault(error);
+    }
   }
 
   async #inModule(action) {
@@ -343,6 +349,7 @@ class Runner {
       await this.#target?.configNotify?.(changed, this.#mgr);
     } catch (error) {
       this.#mgr.log.error('configNotify failed: %s', traceback(error));
+      this.#host.notify('config_failed', { message: summary(error) });
     }
   }
 

@@ -2,18 +2,23 @@
 
 const KINDS = ['text', 'number', 'bytes', 'percent', 'duration', 'time'];
 
-/** @typedef {{key: string, title: string, kind: string}} Column */
+/** @typedef {{key: string, title: string, kind: string, decimals?: number, total?: boolean}} Column */
+/** @typedef {string | {kind?: string, title?: string, decimals?: number, total?: boolean}} ColumnDeclaration */
 /** @typedef {string | number | boolean | null} Cell */
 
 /** A command's result as rows. The manager renders it in the format that the caller requested. */
 class Table {
   /**
-   * @param {Record<string, string | {kind?: string, title?: string}>} columns
+   * @param {Record<string, ColumnDeclaration>} columns
    * @param {Iterable<Record<string, unknown>>} rows
+   * @param {{title?: string}} settings
    */
-  constructor(columns, rows = []) {
+  constructor(columns, rows = [], { title } = {}) {
     if (columns === null || typeof columns !== 'object' || Array.isArray(columns) || Object.keys(columns).length === 0) {
       throw new TypeError("a table needs columns by key: new Table({ name: 'text', used: 'bytes' }, rows)");
+    }
+    if (title !== undefined) {
+      this.title = title;
     }
     /** @type {Column[]} */
     this.columns = Object.entries(columns).map(([key, column]) => declareColumn(key, column));
@@ -39,18 +44,48 @@ class Table {
   }
 }
 
+/** Several tables in one reply, by their keys in JSON. */
+class Tables {
+  /** @param {Record<string, Table>} tables */
+  constructor(tables) {
+    const wrong = Object.keys(tables ?? {}).find((key) => !(tables[key] instanceof Table));
+    if (tables === null || typeof tables !== 'object' || Array.isArray(tables) || wrong !== undefined) {
+      throw new TypeError('Tables needs an object with a Table for each key: new Tables({ ranks, pools })');
+    }
+    this.tables = { ...tables };
+  }
+
+  toJSON() {
+    return this.tables;
+  }
+}
+
+/** The member of a handler's result that the manager renders. @param {Table | Tables} result */
+function tableMembers(result) {
+  const wire = (/** @type {Table} */ { title, columns, rows }) => ({ ...(title && { title }), columns, rows });
+  return result instanceof Table
+    ? { table: wire(result) }
+    : { tables: Object.entries(result.tables).map(([key, table]) => ({ key, ...wire(table) })) };
+}
+
+/** Whether its JSON is more than its rows, because the manager adds totals and rounds. @param {Table | Tables} result */
+function needsRendering(result) {
+  const tables = result instanceof Table ? [result] : Object.values(result.tables);
+  return tables.some(({ columns }) => columns.some(({ total, decimals }) => total || decimals !== undefined));
+}
+
 /** @param {{columns: Column[], rows: Cell[][]}} table @returns {Record<string, Cell>[]} */
 function rowsAsObjects({ columns, rows }) {
   return rows.map((row) => Object.fromEntries(columns.map((column, index) => [column.key, row[index]])));
 }
 
-/** @param {string} key @param {string | {kind?: string, title?: string}} column @returns {Column} */
+/** @param {string} key @param {ColumnDeclaration} column @returns {Column} */
 function declareColumn(key, column) {
-  const { kind = 'text', title = key.toUpperCase() } = typeof column === 'string' ? { kind: column } : column;
+  const { kind = 'text', title = key.toUpperCase(), decimals, total } = typeof column === 'string' ? { kind: column } : column;
   if (!KINDS.includes(kind)) {
     throw new TypeError(`column "${key}": kind "${kind}" is not one of ${KINDS.join(', ')}`);
   }
-  return { key, title, kind };
+  return { key, title, kind, ...(decimals !== undefined && { decimals }), ...(total && { total }) };
 }
 
 /** @param {Column} column @param {unknown} value @returns {Cell} */
@@ -69,4 +104,4 @@ function cellOf({ key, kind }, value) {
   throw new TypeError(`column "${key}" is of kind ${kind}, so a value must be ${expected} or null, not of type ${typeof cell}`);
 }
 
-module.exports = { Table, rowsAsObjects };
+module.exports = { Table, Tables, needsRendering, rowsAsObjects, tableMembers };

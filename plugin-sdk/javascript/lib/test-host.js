@@ -133,6 +133,7 @@ class TestHost {
     }
     const params = { cmd: bound, inbuf, session, deadline_ms: 30000 };
     const reply = checkedReply(copy(await this.#runner.request('command', params, this.#nextId++)));
+    delete reply.failure; // Only the manager reads it.
     return reply.table === undefined ? reply : { ...reply, rows: rowsAsObjects(reply.table) };
   }
 

@@ -18,13 +18,16 @@ export interface RouteRequest<S extends string = string> {
   readonly deadlineMs: number | undefined;
   /** Aborted when the response is no longer needed. */
   readonly signal: AbortSignal;
-  /** The body as UTF-8 text. */
+  /** The body as UTF-8 text. From level 0.9, invalid text throws a `RouteError` with status 400. */
   text(): string;
   /** The parsed body. Throws a `RouteError` with status 400 if the body is not JSON. */
   json(): unknown;
 }
 
-/** A string is sent as text, bytes as they are, and nothing as status 204. Everything else is sent as JSON. */
+/**
+ * A string is sent as text, bytes as they are, and nothing as status 204. From level 0.9, a `CommandResult` is sent as
+ * its stdout or as an error. Everything else is sent as JSON.
+ */
 export type RouteBody = string | Uint8Array | object | number | boolean | null | undefined | void;
 
 export interface Route<S extends string, M> {
@@ -32,7 +35,7 @@ export interface Route<S extends string, M> {
   desc?: string;
   /** What the client's key needs. The default is `r` for GET and `rw` for other methods. */
   perm?: 'r' | 'rw';
-  /** An exception other than a `RouteError` gives status 500, and its stack trace goes to the module's log. */
+  /** An exception other than a `RouteError` or `CommandError` gives status 500, and its stack trace goes to the module's log. */
   handler(request: RouteRequest<S>, mgr: M): RouteResponse | RouteBody | Promise<RouteResponse | RouteBody>;
 }
 

@@ -2,7 +2,14 @@
 export type ColumnKind = 'text' | 'number' | 'bytes' | 'percent' | 'duration' | 'time';
 
 /** The default kind is `text`, and the default title is the key in upper case. */
-export type ColumnDeclaration = ColumnKind | { readonly kind?: ColumnKind; readonly title?: string };
+export type ColumnDeclaration = ColumnKind | {
+  readonly kind?: ColumnKind;
+  readonly title?: string;
+  /** Rounds a `number` or `percent` column to a fixed number of digits. */
+  readonly decimals?: number;
+  /** The table ends with the sum of this column. */
+  readonly total?: boolean;
+};
 
 export type TableColumns = Readonly<Record<string, ColumnDeclaration>>;
 
@@ -21,12 +28,20 @@ export type TableCell = string | number | boolean | null;
  *     new Table({ pool: 'text', used: { kind: 'bytes', title: 'STORED' } }, [{ pool: 'rbd', used: 4096 }])
  */
 export class Table<const C extends TableColumns = TableColumns> {
-  constructor(columns: C, rows?: Iterable<NoInfer<TableRow<C>>>);
+  constructor(columns: C, rows?: Iterable<NoInfer<TableRow<C>>>, settings?: { title?: string });
+  /** The line above the table. */
+  readonly title?: string;
   readonly columns: readonly { readonly key: string; readonly title: string; readonly kind: ColumnKind }[];
   readonly rows: readonly (readonly TableCell[])[];
   add(row: TableRow<C>): this;
   /** The rows as objects, so that a route or a method can return a table too. */
   toJSON(): Record<keyof C, TableCell>[];
+}
+
+/** Several tables in one reply, by their keys in JSON: `new Tables({ ranks, pools })`. A table's default title is its key. */
+export class Tables {
+  constructor(tables: Readonly<Record<string, Table<any>>>);
+  readonly tables: Readonly<Record<string, Table>>;
 }
 
 export {};

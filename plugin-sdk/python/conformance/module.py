@@ -292,6 +292,8 @@ class Module(MgrModule):
 
     def config_notify(self) -> None:
         self.log.info("config")
+        if self.get_module_option("interval") == 13:
+            raise RuntimeError("options broke")
 
     def serve(self) -> None:
         self._told.wait()

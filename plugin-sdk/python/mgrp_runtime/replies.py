@@ -6,7 +6,7 @@ import errno
 
 from .errors import CallRefused
 from .findings import Findings
-from .tables import Table
+from .tables import Table, Tables, members_of
 from .wire import encode
 
 TYPE_CHECKING = False
@@ -15,11 +15,11 @@ if TYPE_CHECKING:
 
 
 def to_reply(result: Any) -> dict[str, Any]:
-    """A command's (retval, stdout, stderr), Table or Findings for the wire."""
+    """A command's (retval, stdout, stderr), Table, Tables or Findings for the wire."""
     if isinstance(result, Findings):
         return {"retval": 0, "stdout": result.stdout, "stderr": "", "findings": result.to_wire()}
-    if isinstance(result, Table):
-        return {"retval": 0, "stdout": "", "stderr": "", "table": result.to_wire()}
+    if isinstance(result, (Table, Tables)):
+        return {"retval": 0, "stdout": "", "stderr": "", **members_of(result)}
     if not isinstance(result, (tuple, list)) or len(result) != 3:
         return _wrong("returned %s" % _describe(result))
     retval, stdout, stderr = result
@@ -54,14 +54,25 @@ def _describe(value: Any) -> str:
 
 
 def _wrong(what: str) -> dict[str, Any]:
-    return {"retval": -errno.EINVAL, "stdout": "",
-            "stderr": "The module %s. A command must return (int, str, str): retval, stdout, stderr; or a Table." % what}
+    return failed_reply("The module %s. A command must return (int, str, str): retval, stdout, stderr; or a Table." % what)
 
 
 def refused_reply(error: BaseException) -> bytes | None:
     return encode(to_reply((-error.errno, "", str(error)))) if isinstance(error, CallRefused) else None
 
 
-def failed_reply(text: str) -> bytes:
-    text = text.encode("utf-8", "backslashreplace").decode()
-    return encode({"retval": -errno.EINVAL, "stdout": "", "stderr": text})
+def deliberate_error(error: BaseException) -> tuple[int, str] | None:
+    """The negative errno value and the message of an exception that a module raises to refuse a request."""
+    if isinstance(error, CallRefused):
+        return -error.errno, str(error)
+    # Ceph's own object_format can replace the SDK's, and has its own class.
+    if any(cls.__name__ == "ErrorResponse" and cls.__module__ == "object_format" for cls in type(error).__mro__):
+        retval, _, message = error.format_response()  # type: ignore[attr-defined]
+        return -abs(retval), message
+    return None
+
+
+def failed_reply(message: str, trace: str | None = None) -> dict[str, Any]:
+    """The reply to a command whose code has failed. The host logs and counts it."""
+    text = (trace or message).encode("utf-8", "backslashreplace").decode()
+    return {"retval": -errno.EINVAL, "stdout": "", "stderr": text, "failure": message}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import errno
 import inspect
 import json as jsonlib
 from typing import Any, Callable, Mapping, Sequence, TypeVar
@@ -10,10 +11,16 @@ from typing import Any, Callable, Mapping, Sequence, TypeVar
 from .findings import Findings
 from .handlers import Handler, description
 from .host import current
+from .replies import deliberate_error
+from .tables import Table, Tables, json_default, members_of, needs_rendering
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 _METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE")
 _NO_JSON: Any = object()
+_STATUS_BY_ERRNO = {
+    errno.EINVAL: 400, errno.EPERM: 403, errno.EACCES: 403, errno.ENOENT: 404, errno.EEXIST: 409, errno.EBUSY: 409,
+    errno.EOPNOTSUPP: 501, errno.EAGAIN: 503, errno.ETIMEDOUT: 504,
+}
 
 
 class _InvalidBody(ValueError):
@@ -74,7 +81,7 @@ class Response:
     @property
     def body(self) -> bytes:
         if self._json is not _NO_JSON:
-            return jsonlib.dumps(self._json).encode()
+            return jsonlib.dumps(self._json, default=json_default).encode()
         return self._content.encode() if isinstance(self._content, str) else bytes(self._content)
 
     @property
@@ -88,6 +95,8 @@ class Response:
         result: dict[str, Any] = {"status": self.status, "headers": self.headers}
         if self._findings is not None:
             result["findings"] = self._findings
+        if isinstance(self._json, (Table, Tables)) and needs_rendering(self._json):
+            result.update(members_of(self._json))
         if self._json is not _NO_JSON:
             result["json"] = self._json
         elif isinstance(self._content, str):
@@ -104,9 +113,9 @@ class Response:
 def route(method: str, path: str, *, perm: str | None = None) -> Callable[[_F], _F]:
     """Serve the method under /api/v2/module/NAME/routes: `@route("GET", "/osds/{id}")`.
 
-    The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, or any other value as JSON. An exception
-    gives status 500, and its traceback goes to the module's log. `perm` is what the caller's key needs: by default "r" for GET, and "rw"
-    for the other methods.
+    The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, what a command returns, or any
+    other value as JSON. An `ErrorResponse` gives the status for its errno value. Any other exception gives status 500, and its traceback
+    goes to the module's log. `perm` is what the caller's key needs: by default "r" for GET, and "rw" for the other methods.
     """
     verb = str(method).upper()
     if verb not in _METHODS:
@@ -144,7 +153,21 @@ def _body_of(message: Mapping[str, Any]) -> bytes:
     return str(message.get("body") or "").encode()
 
 
+def _error_response(retval: int, message: str) -> Response:
+    return Response(status=_STATUS_BY_ERRNO.get(-retval, 500), json={"error": message})
+
+
+def _is_command_result(result: Any) -> bool:
+    types = (int, (str, bytes), str)
+    return isinstance(result, tuple) and len(result) == len(types) and all(map(isinstance, result, types))
+
+
 def _to_response(result: Any) -> Response:
+    if _is_command_result(result) and "command_results" in current().rules:
+        retval, stdout, stderr = result
+        if retval < 0:
+            return _error_response(retval, stderr)
+        result = stdout or None
     if isinstance(result, Response):
         return result
     if result is None:
@@ -162,4 +185,8 @@ class _Route(Handler):
             result = method(Request(params)) if inspect.signature(method).parameters else method()
         except _InvalidBody as error:
             result = Response(status=400, json={"error": str(error)})
+        except Exception as error:
+            if (refusal := deliberate_error(error)) is None:
+                raise
+            result = _error_response(*refusal)
         return _to_response(result).to_wire()

@@ -17,7 +17,7 @@ from .handlers import Handlers
 from .loader import Plugin, trimmed_traceback
 from .own_files import LIBRARIES_FIRST
 from .profile_requests import ProfileRequests
-from .replies import failed_reply, refused_reply, to_reply
+from .replies import deliberate_error, failed_reply, refused_reply, to_reply
 from .schedule_runs import ScheduleRuns
 from .settings import stored_texts
 from .wire import Connection, encode, triggered_by
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
 _REMOTE_THREADS = 1024
 _SERVE_GRACE = 1.0
 _MAX_ERROR_LENGTH = 256 * 1024
+_MAX_MESSAGE_LENGTH = 16 * 1024
 
 log = logging.getLogger("mgrp")
 
@@ -202,8 +203,9 @@ class Runner:
             method = getattr(self._module, "_config_notify", None) or getattr(self._module, "config_notify", None)
             if method is not None:
                 method()
-        except Exception:
+        except Exception as e:
             log.exception("config_notify failed")
+            self.connection.notify("config_failed", {"message": describe(e)[:_MAX_MESSAGE_LENGTH]})
         self._follow_log_level()
 
     # -- opening
@@ -323,12 +325,12 @@ class Runner:
             result = _call_command(module, params["cmd"], _input(params))
             reply = encode(to_reply(result))
         except BaseException as e:
-            reply = refused_reply(e) or failed_reply(trimmed_traceback(e))
+            reply = refused_reply(e) or encode(failed_reply(describe(e)[:_MAX_MESSAGE_LENGTH], trimmed_traceback(e)))
         finally:
             host.session = None
         if len(reply) > self._reply_bytes:
-            reply = failed_reply("The reply to '%s' has %d bytes; the limit is %d. Make the command "
-                                 "return less data." % (params["cmd"].get("prefix"), len(reply), self._reply_bytes))
+            reply = encode(failed_reply("The reply to '%s' has %d bytes; the limit is %d. Make the command "
+                                        "return less data." % (params["cmd"].get("prefix"), len(reply), self._reply_bytes)))
         return reply
 
     def _on_work(self, kind: str, name: str, number: int, params: "Any") -> None:
@@ -358,11 +360,7 @@ class Runner:
                 pass
             if self._host is not None:
                 self._host.batches.clear()
-            try:
-                self._module.notify(params["type"], params.get("id", ""))
-            except Exception:
-                log.exception("notify(%s) failed", params.get("type"))
-                raise
+            self._module.notify(params["type"], params.get("id", ""))
             return {}
 
         self._work(self._notifies, number, job)
@@ -371,7 +369,12 @@ class Runner:
         def job() -> "Dict[str, Any]":
             method = remote_methods.find(self._module, self._host.module if self._host else "", params["method"], params.get("scope"))
             args, kwargs = transfer.unpack_arguments(params)
-            return transfer.pack_result(method(*args, **kwargs))
+            try:
+                return transfer.pack_result(method(*args, **kwargs))
+            except Exception as e:
+                if refusal := deliberate_error(e):
+                    raise ProtocolFailure(describe(e), errno=refusal[0]) from None
+                raise
 
         self._work(self._remotes, number, job)
 

@@ -16,19 +16,22 @@ class Column:
     """A column of a `Table`. `key` names it in JSON, YAML and XML; `title` defaults to the key in uppercase.
 
     A "percent" cell is a fraction, so 0.5 is 50%. A "duration" is seconds or a timedelta. A "time" is seconds since 1970 or a datetime.
+    `decimals` rounds a "number" or "percent" column to a fixed number of digits. With `total`, the table ends with the column's sum.
     """
 
     def __init__(self, key: str, kind: Literal["text", "number", "bytes", "percent", "duration", "time"] = "text",
-                 title: str | None = None):
+                 title: str | None = None, *, decimals: int | None = None, total: bool = False):
         if kind not in _KINDS:
             raise ValueError("the column '%s' has the kind %r; use one of %s" % (key, kind, ", ".join(_KINDS)))
         self.key = key
         self.kind = kind
         self.title = title
+        self.decimals = decimals
+        self.total = total
 
-    def to_wire(self) -> dict[str, str]:
-        column = {"key": self.key, "kind": self.kind}
-        return column if self.title is None else dict(column, title=self.title)
+    def to_wire(self) -> dict[str, Any]:
+        column = {"key": self.key, "kind": self.kind, "title": self.title, "decimals": self.decimals, "total": self.total or None}
+        return {name: value for name, value in column.items() if value is not None}
 
     def cell(self, value: Any) -> Any:
         """The value as the host expects it."""
@@ -48,12 +51,14 @@ class Column:
 
 
 class Table:
-    """Rows that a command returns, directly or through `@Responder()`: `Table(["pool", Column("used", "bytes")], rows)`.
+    """Rows that a command or a route returns: `Table(["pool", Column("used", "bytes")], rows)`.
 
-    A column can be just its key. A row is a sequence of cells, or a mapping by key. Any cell can be None.
+    A column can be just its key. A row is a sequence of cells, or a mapping by key. Any cell can be None. `title` is printed
+    above the table.
     """
 
-    def __init__(self, columns: Iterable[Column | str], rows: Iterable[Sequence[Any] | Mapping[str, Any]] = ()):
+    def __init__(self, columns: Iterable[Column | str], rows: Iterable[Sequence[Any] | Mapping[str, Any]] = (), *, title: str = ""):
+        self.title = title
         self.columns: list[Column] = [column if isinstance(column, Column) else Column(column) for column in columns]
         keys = [column.key for column in self.columns]
         if not keys or len(set(keys)) != len(keys):
@@ -70,4 +75,40 @@ class Table:
         self.rows.append([column.cell(cell) for column, cell in zip(self.columns, cells)])
 
     def to_wire(self) -> dict[str, Any]:
-        return {"columns": [column.to_wire() for column in self.columns], "rows": self.rows}
+        table = {"columns": [column.to_wire() for column in self.columns], "rows": self.rows}
+        return {**table, "title": self.title} if self.title else table
+
+
+class Tables:
+    """Several tables in one reply, by their keys in JSON: `Tables({"ranks": ranks, "pools": pools})`.
+
+    A table without a title has its key as the title.
+    """
+
+    def __init__(self, tables: Mapping[str, Table]):
+        self.tables: dict[str, Table] = dict(tables)
+        for key, table in self.tables.items():
+            if not isinstance(table, Table):
+                raise TypeError("the entry '%s' of Tables must be a Table, not %s" % (key, type(table).__name__))
+
+
+def members_of(result: Table | Tables) -> dict[str, Any]:
+    """The member of a handler's result that the host renders."""
+    if isinstance(result, Table):
+        return {"table": result.to_wire()}
+    return {"tables": [dict(table.to_wire(), key=key) for key, table in result.tables.items()]}
+
+
+def needs_rendering(result: Table | Tables) -> bool:
+    """Whether its JSON is more than its rows, because the host adds totals and rounds."""
+    tables = [result] if isinstance(result, Table) else result.tables.values()
+    return any(column.total or column.decimals is not None for table in tables for column in table.columns)
+
+
+def json_default(value: Any) -> Any:
+    """The `default` of a JSON encoder, which writes a table as its rows."""
+    if isinstance(value, Table):
+        return [{column.key: cell for column, cell in zip(value.columns, row)} for row in value.rows]
+    if isinstance(value, Tables):
+        return value.tables
+    raise TypeError("Object of type %s is not JSON serializable" % type(value).__name__)

@@ -15,6 +15,7 @@ from _thread import allocate_lock
 from . import message_files
 from .errors import CALL_FAILED, PARSE_ERROR, HostError
 from .kept_sockets import KeptSockets
+from .tables import json_default
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -35,7 +36,7 @@ _TRIGGERS = {"mgr.command": "command", "mgr.notify": "notify", "mgr.remote": "re
 _handling = threading.local()
 
 # The compact form costs less to write and to read; NaN is not JSON and would make the host hang up.
-_write = json.JSONEncoder(separators=(",", ":"), allow_nan=False, ensure_ascii=False).encode
+_write = json.JSONEncoder(separators=(",", ":"), allow_nan=False, ensure_ascii=False, default=json_default).encode
 decode = json.JSONDecoder().decode
 
 

@@ -49,8 +49,24 @@ class Guide(unittest.TestCase):
         self.assertEqual("Hello, Ada", self.load(example("commands.md", "class Module")).command("greet", person="Ada").stdout)
 
     def test_table(self) -> None:
-        module = self.load(in_command('pools = self.get("df")["pools"]\n' + example("tables.md")))
+        module = self.load(in_command('pools = self.get("df")["pools"]\n' + example("tables.md", "stored")))
         self.assertEqual([{"pool": "rbd", "stored": 7}], module.table("run"))
+
+    def test_several_tables_show_a_file_system_in_under_40_lines(self) -> None:
+        source = example("tables.md", "fs overview")
+        module = self.load(source).module
+        ranks = {"gid_1": {"rank": 0, "state": "up:active", "name": "a"}}
+        mds_map = {"fs_name": "fs", "info": ranks, "metadata_pool": 1, "data_pools": [2]}
+        documents = {"fs_map": {"filesystems": [{"mdsmap": mds_map}], "standbys": [{"name": "b"}]},
+                     "df": {"pools": [{"id": 1, "name": "meta", "stats": {"bytes_used": 7, "max_avail": 9}}]}}
+        module.get = documents.get
+        module.get_counter = lambda kind, name, path: {path: [[10, 100], [15, 150]]}
+
+        rows = {key: table.rows for key, table in module.overview().tables.items()}
+
+        expected = {"fs_ranks": [[0, "up:active", "a", 10]], "fs_pools": [["meta", 7, 9], ["2", None, None]], "standbys": [["b"]]}
+        self.assertEqual(expected, rows)
+        self.assertLess(len(source.splitlines()), 40)
 
     def test_findings(self) -> None:
         self.assertIn("set-quota rbd max_bytes 1T", self.load(example("findings.md")).command("quotas").stdout)

@@ -87,7 +87,7 @@ internal sealed partial class HandlerCheck(
 
         var after = Status;
 
-        // As in Ceph, a command's exception arrives as an ordinary error, with the stack trace as its message.
+        // An older runner sends a command's exception as an ordinary error, with the stack trace as its message.
         var hasThrown = after.LastErrorTime != before.LastErrorTime || (!result.IsSuccess && StackTrace().IsMatch(result.Status));
         var isDenied = after.Denied > before.Denied;
         if (!isDenied && timeout.IsCancellationRequested)

@@ -61,8 +61,8 @@ internal static class TermCounters
         BuiltInCounter.Time("cpu_time", module.CpuTime, "CPU time of the module's process"),
         BuiltInCounter.Gauge("resident_bytes", module.ResidentBytes, "Resident memory of the module's process"),
         BuiltInCounter.Count("calls", module.Calls, "Commands sent to the module"),
-        BuiltInCounter.Count("failures", module.Failures, "Commands that failed in the module"),
-        BuiltInCounter.Count("timeouts", module.Timeouts, "Commands that timed out in the module"),
+        BuiltInCounter.Count("failures", module.Failures, "Calls of the module's handlers that failed"),
+        BuiltInCounter.Count("timeouts", module.Timeouts, "Calls of the module's handlers that timed out"),
         BuiltInCounter.Gauge("queue_len", module.QueueLength, "Commands waiting for the module"),
         BuiltInCounter.Count("restarts", module.Restarts, "Restarts of the module after a failure"),
     ]);

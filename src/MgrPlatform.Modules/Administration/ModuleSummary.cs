@@ -71,7 +71,10 @@ internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner san
             yield return ("Process:", Invariant($"PID {id}, {status.CpuPercent:0.0}% CPU, {status.ResidentBytes / 1048576.0:0.0} MiB"));
         }
 
-        yield return ("Calls:", Invariant($"{status.Calls} ({status.Failures} failed, {status.Timeouts} timed out)"));
+        var requests = agent.Account.OfRequests;
+        var (failures, timeouts) = (agent.Account.Failures - requests.Failures, agent.Account.Timeouts - requests.Timeouts);
+        yield return ("Calls:", Invariant($"{status.Calls} ({requests.Failures} failed, {requests.Timeouts} timed out)"));
+        yield return ("Background:", failures + timeouts > 0 ? Invariant($"{failures} failed, {timeouts} timed out") : "");
         if (status.Calls > 0)
         {
             var (median, p99) = (status.MedianLatency.TotalMilliseconds, status.P99Latency.TotalMilliseconds);

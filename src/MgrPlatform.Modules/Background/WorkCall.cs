@@ -33,7 +33,9 @@ internal sealed class WorkCall(
 
     private TimeSpan Limit => run.IsDebugged ? Timeout.InfiniteTimeSpan : work.Timeout;
 
-    private string Subject => $"{work.Kind} '{work.Name}'";
+    private HandlerName Subject => new(work.Kind, work.Name);
+
+    private string TimedOut => $"it did not finish within its timeout of {work.Timeout.TotalSeconds:0.###} s";
 
     /// <returns>Null if the module could not take the request.</returns>
     public async Task<WorkResult?> RunAsync(Action<Utf8JsonWriter> writeParameters)
@@ -82,8 +84,21 @@ internal sealed class WorkCall(
     /// <returns>The failure as it may be stored and shown.</returns>
     public string ReportFailure(string failure, string? details = null)
     {
-        agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, $"the {Subject} failed: {details ?? failure}");
-        agent.Account.SetLastError($"{Subject}: {failure}", env.Time.GetUtcNow());
+        if (failure == Stopped)
+        {
+            // It is not counted, because the handler has done nothing wrong.
+            agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, $"the {Subject} failed: {failure}");
+            agent.Account.SetLastError($"{Subject}: {failure}", env.Time.GetUtcNow());
+        }
+        else if (failure == TimedOut)
+        {
+            run.Failures.ReportTimeout(Subject, $"the {Subject} failed: {failure}");
+        }
+        else
+        {
+            run.Failures.Report(Subject, failure, details);
+        }
+
         var reason = ModuleText.Cut(agent.Secrets.Apply(failure), MaxErrorLength);
         if (!run.Closed.IsCompleted && failure != Exited)
         {
@@ -110,15 +125,14 @@ internal sealed class WorkCall(
             return Stopped;
         }
 
-        var error = $"it did not finish within its timeout of {work.Timeout.TotalSeconds:0.###} s";
         call.Cancel();
         run.LogStacks($"{Subject} passed its timeout");
         if (!await CompletesAsync(ended.WaitAsync(env.Options.StuckGrace, env.Time)))
         {
-            agent.Fault(run.Number, $"{Subject}: {error}, and did not stop when it was cancelled");
+            agent.Fault(run.Number, $"{Subject}: {TimedOut}, and did not stop when it was cancelled");
         }
 
-        return error;
+        return TimedOut;
     }
 
     private static async Task<bool> CompletesAsync(Task limited)

@@ -274,7 +274,7 @@ internal sealed class ChangeCalls(
         triggers.BeginRemoteCall(agent.Name, callee.Name);
         try
         {
-            return await callee.RemoteAsync(WriteCall, cancellationToken);
+            return await callee.RemoteAsync(method, WriteCall, cancellationToken);
         }
         finally
         {

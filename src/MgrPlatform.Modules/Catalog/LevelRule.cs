@@ -44,4 +44,13 @@ public static class LevelRule
 
     /// <summary>A constructor acts only after the old code has exited, and cannot write to the store before a migration.</summary>
     public const string ExclusiveChanges = "exclusive_changes";
+
+    /// <summary>A route that returns a command's return code, stdout and stderr responds with stdout, or with an error status.</summary>
+    public const string CommandResults = "command_results";
+
+    /// <summary>A request's body is converted from its declared charset to UTF-8. Invalid text gives status 400.</summary>
+    public const string RequestCharset = "request_charset";
+
+    /// <summary>A handler that is declared as `Task` has no result.</summary>
+    public const string DeclaredResults = "declared_results";
 }

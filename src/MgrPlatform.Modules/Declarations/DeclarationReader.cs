@@ -66,11 +66,16 @@ internal static class DeclarationReader
             Json = [.. JsonMarshal.GetRawUtf8Value(json)],
             Items = items,
             Notes = Texts(json, "notes", "", MaximumWarnings),
-            LevelUses = ReadLevelUses(json),
+            LevelUses = [.. ReadLevelUses(json), .. FindRouteUses(json)],
             Misspellings = misspellings.Messages,
             IgnoredProperties = [.. misspellings.Ignored],
         };
     }
+
+    private static LevelUse[] FindRouteUses(JsonElement json) =>
+        TryGet(json, "routes", out var routes) && routes.ValueKind == JsonValueKind.Array && routes.GetArrayLength() > 0
+            ? [new(LevelRule.CommandResults, "its routes"), new(LevelRule.RequestCharset, "its routes")]
+            : [];
 
     private static ImmutableArray<LevelUse> ReadLevelUses(JsonElement json)
     {

@@ -42,6 +42,7 @@ internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver
         try
         {
             await progress.RemoteAsync(
+                method,
                 writer =>
                 {
                     writer.WriteString("caller", "mgr");

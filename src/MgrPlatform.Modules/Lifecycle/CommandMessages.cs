@@ -55,11 +55,10 @@ internal static class CommandMessages
             return FindingsReply.Render(new CommandResult(code, output, status.GetString()!), findings, format, terminal, AddressFinding);
         }
 
-        if (response.TryGetProperty("table", out var table) && table.ValueKind != JsonValueKind.Null)
+        if (TableReply.Find(response) is { } tables)
         {
-            var rows = ResultTable.Read(table);
             var isCopied = author is not null && format == TableFormats.ForConsole;
-            output = TableFormats.Render(isCopied ? rows.WithTexts("fix", author!.AddressLine) : rows, format);
+            output = (isCopied ? tables.WithTexts("fix", author!.AddressLine) : tables).Render(format);
         }
         else if (isCephPlugin)
         {
@@ -71,6 +70,10 @@ internal static class CommandMessages
         Finding AddressFinding(Finding item) =>
             author is null ? item : item with { Fix = author.AddressLine(item.Fix), Advice = author.AdaptHints(item.Advice) };
     }
+
+    /// <summary>What went wrong if the module's code has failed. Null for a success and for a deliberate error.</summary>
+    public static string? FindFailure(JsonElement response) =>
+        response.TryGetProperty("failure", out var failure) && failure.ValueKind == JsonValueKind.String ? failure.GetString() : null;
 
     private static bool TryReadOutput(JsonElement response, out ReadOnlyMemory<byte> output)
     {

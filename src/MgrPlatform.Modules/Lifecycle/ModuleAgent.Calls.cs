@@ -40,6 +40,9 @@ internal sealed partial class ModuleAgent
         }
     }
 
+    /// <summary>Counts a failure that is not the response to a call. Its trace is logged separately.</summary>
+    public void CountFailure(string error) => Account.CountFailure(error, _env.Time.GetUtcNow());
+
     public string ForOperator(string text) => AdaptHints(Secrets.Apply(text));
 
     public string AdaptHints(string message) => _env.Options.Hints.Adapt(message, new ModuleHintScope(this, _shared.Modules, _env));

@@ -77,6 +77,9 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
             case "serve_ended":
                 OnServeEnded(parameters);
                 break;
+            case "config_failed":
+                agent.CountFailure($"applying changed options failed: {OptionalText(parameters, "message")}");
+                break;
             default:
                 features.Notifications.GetValueOrDefault(method)?.Invoke(this, parameters); // A newer SDK may send others.
                 break;
@@ -112,6 +115,7 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
         }
 
         var message = OptionalText(error, "message") ?? "no reason given";
+        agent.CountFailure($"serve failed: {message}");
         if (OptionalText(error, "traceback") is { Length: > 0 } traceback)
         {
             agent.Log.Write(LogLevel.Error, "serve", traceback);

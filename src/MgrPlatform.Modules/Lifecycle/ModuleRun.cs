@@ -12,7 +12,6 @@ using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Runtimes.Sampling;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
-using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
@@ -71,6 +70,7 @@ internal sealed class ModuleRun
         _log = log;
         _time = time;
         _stackLog = new StackLog(runner, log, time);
+        Failures = new HandlerFailures(account, log, time);
         Declarations = declarations;
         Options = new OptionTable(plugin.Name, declarations.Options);
         _permits = new SemaphoreSlim(plugin.Limits.Concurrency);
@@ -99,6 +99,8 @@ internal sealed class ModuleRun
     public IRunner Runner => _runner;
 
     public ModuleDeclarations Declarations { get; }
+
+    public HandlerFailures Failures { get; }
 
     public OptionTable Options { get; }
 
@@ -131,6 +133,9 @@ internal sealed class ModuleRun
     /// <summary>The commands and HTTP requests that the module is handling, oldest first.</summary>
     public IEnumerable<(string Name, TimeSpan Age)> CallsInProgress =>
         _inFlight.Values.OrderBy(static call => call.Started).Select(call => (call.Prefix, _time.GetElapsedTime(call.Started)));
+
+    /// <summary>It is cancelled when a call that starts now has passed its deadline.</summary>
+    public CancellationTokenSource StartDeadline() => new(Limits.CommandDeadline, _time);
 
     /// <summary>Logs the stacks of a run that seems to hang. Does not wait for them.</summary>
     public void LogStacks(string why) => _stackLog.Write(why, _account.ResidentBytes, Limits.MemoryMib);
@@ -187,7 +192,7 @@ internal sealed class ModuleRun
     {
         var call = new QueuedCall("command", request.Prefix, writer => CommandMessages.Write(writer, request, session));
         var outcome = await CallAsync(call, cancellationToken);
-        var result = outcome.Failure ?? Read(request, outcome.Response);
+        var result = outcome.Failure ?? Read(request, call.Handler, outcome.Response);
 
         // The output is data and stays as it is; the status is a message.
         return result.Status.Length == 0
@@ -230,7 +235,7 @@ internal sealed class ModuleRun
         {
             return cancellationToken.IsCancellationRequested
                 ? CallOutcome.Failed(Errno.Canceled, "the client cancelled the command")
-                : TimedOut(request.Name, limit, "the command was still queued");
+                : TimedOut(request, limit, "the command was still queued");
         }
         finally
         {
@@ -353,7 +358,7 @@ internal sealed class ModuleRun
             call.Cancel();
             LogOverdue(command);
             return TimedOut(
-                request.Name, Limits.CommandDeadline,
+                request, Limits.CommandDeadline,
                 $"the command is still running. Look for its stack in 'ceph module logs {_plugin.Name}'. "
                     + $"If it only needs more time, set the option mgr/{_plugin.Name}/command_deadline_s");
         }
@@ -364,7 +369,8 @@ internal sealed class ModuleRun
         }
         catch (ModuleCallException error)
         {
-            _account.CountFailure($"'{request.Name}': {error.Message}", _time.GetUtcNow());
+            _account.CountCall(_time.GetElapsedTime(command.Started));
+            Failures.Report(request.Handler, error.Message, error.Traceback);
             var errno = error.Errno < 0 ? error.Errno : Errno.Invalid;
             return CallOutcome.Failed(errno, error.Traceback ?? error.Message) with { HasThrown = true };
         }
@@ -374,7 +380,7 @@ internal sealed class ModuleRun
                 .ContinueWith(
                     ended => ended.IsCompletedSuccessfully ? ModuleText.OneLine(ended.Result) : "it exited",
                     CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
-            _account.CountFailure($"'{request.Name}': {reason}", _time.GetUtcNow());
+            Failures.Report(request.Handler, reason);
             return CallOutcome.Failed(
                 Errno.InputOutput,
                 $"module '{_plugin.Name}' exited while running '{request.Name}': {reason}; the command may have been partly applied");
@@ -395,11 +401,10 @@ internal sealed class ModuleRun
         return oldest is not null && _time.GetElapsedTime(oldest.Started) > deadline ? oldest : null;
     }
 
-    private CallOutcome TimedOut(string prefix, TimeSpan limit, string detail)
+    private CallOutcome TimedOut(QueuedCall request, TimeSpan limit, string detail)
     {
-        var text = $"module '{_plugin.Name}' did not respond to '{prefix}' within {limit.TotalSeconds:0.#} s; {detail}";
-        _account.CountTimeout(text, _time.GetUtcNow());
-        _log.Write(LogLevel.Error, "host", text);
+        var text = $"module '{_plugin.Name}' did not respond to '{request.Name}' within {limit.TotalSeconds:0.#} s; {detail}";
+        Failures.ReportTimeout(request.Handler, text);
         return CallOutcome.Failed(Errno.TimedOut, text);
     }
 
@@ -412,14 +417,11 @@ internal sealed class ModuleRun
         }
     }
 
-    private void OnNotifyFailed(string type, string trace)
+    private void OnNotifyFailed(string type, ModuleCallException error)
     {
-        _account.SetLastError($"notify({type}): {LastLine(trace)}", _time.GetUtcNow());
-        _log.Write(LogLevel.Error, "host", $"notify({type}) failed: {trace}");
-        Crashed?.Invoke("notify", trace);
+        Failures.Report(new HandlerName("notification", type), error.Message, error.Traceback);
+        Crashed?.Invoke("notify", error.Traceback is { Length: > 0 } trace ? trace : error.Message);
     }
-
-    private static string LastLine(string text) => text.TrimEnd().Split('\n')[^1].Trim();
 
     private static void Write(Utf8JsonWriter writer, QueuedCall request, TimeSpan remaining)
     {
@@ -428,7 +430,7 @@ internal sealed class ModuleRun
             "deadline_ms", remaining == Timeout.InfiniteTimeSpan ? NoDeadline : (long)Math.Max(1, remaining.TotalMilliseconds));
     }
 
-    private CommandResult Read(CommandRequest request, JsonElement response)
+    private CommandResult Read(CommandRequest request, HandlerName handler, JsonElement response)
     {
         var text = $"module '{_plugin.Name}' returned an invalid result for '{request.Prefix}'";
         try
@@ -436,6 +438,11 @@ internal sealed class ModuleRun
             var terminal = ClientTerminal.Of(request.Command);
             if (CommandMessages.Read(response, request.Format, _plugin.IsCephPlugin, terminal, Calls?.Agent) is { } result)
             {
+                if (CommandMessages.FindFailure(response) is { } failure)
+                {
+                    Failures.Report(handler, failure, result.Status);
+                }
+
                 return result;
             }
         }
@@ -445,7 +452,7 @@ internal sealed class ModuleRun
             text = $"module '{_plugin.Name}' returned {what} for '{request.Prefix}': {error.Message}";
         }
 
-        _account.CountFailure(text, _time.GetUtcNow());
+        Failures.Report(handler, text);
         return CommandResult.Failure(Errno.Invalid, text);
     }
 

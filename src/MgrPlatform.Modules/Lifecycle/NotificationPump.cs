@@ -10,7 +10,8 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// Sends notifications to a run, at most one of a type at a time. What happens meanwhile is merged into the latest, or for types where each
 /// event counts, queued with a bound; a slow module delays only itself. Thread-safe, never waits.
 /// </summary>
-internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types, TimeProvider time, Action<string, string> onFailure)
+internal sealed class NotificationPump(
+    IRunner runner, IEnumerable<string> types, TimeProvider time, Action<string, ModuleCallException> onFailure)
 {
     /// <summary>A balancer plan causes a notification for each OSD, and <c>restful</c> waits for the one of its own command.</summary>
     public const int QueueLength = 32_768;
@@ -150,7 +151,7 @@ internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types
         }
         catch (ModuleCallException error)
         {
-            onFailure(type, error.Traceback is { Length: > 0 } trace ? trace : error.Message);
+            onFailure(type, error);
         }
         catch (RpcException)
         {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
 
@@ -9,23 +10,31 @@ namespace MgrPlatform.Modules.Lifecycle;
 internal static class RemoteCall
 {
     public static async Task<JsonElement> RemoteAsync(
-        this ModuleAgent agent, Action<Utf8JsonWriter> writeParameters, CancellationToken cancellationToken)
+        this ModuleAgent agent, string method, Action<Utf8JsonWriter> writeParameters, CancellationToken cancellationToken)
     {
         var run = await agent.Gate.EnterForModuleAsync(cancellationToken)
             ?? throw new ModuleCallException(-Errno.TryAgain, agent.WhyUnavailable());
+        var handler = new HandlerName("method", ModuleText.Printable(method));
         try
         {
-            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            deadline.CancelAfter(run.Limits.CommandDeadline);
+            using var timeout = run.StartDeadline();
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
             return await run.Runner.Begin("remote", writeParameters).WaitAsync(deadline.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new ModuleCallException(
-                -Errno.TimedOut, $"module '{agent.Name}' did not respond within {run.Limits.CommandDeadline.TotalSeconds:0.#} s");
+            var limit = $"within {run.Limits.CommandDeadline.TotalSeconds:0.#} s";
+            run.Failures.ReportTimeout(handler, $"the {handler} did not finish {limit}");
+            throw new ModuleCallException(-Errno.TimedOut, $"module '{agent.Name}' did not respond {limit}");
         }
         catch (ModuleCallException error)
         {
+            // An error without a trace is deliberate, or the caller's mistake.
+            if (error.Traceback is not null)
+            {
+                run.Failures.Report(handler, error.Message, error.Traceback);
+            }
+
             var traceback = error.Traceback is null ? null : agent.Secrets.Apply(error.Traceback);
             throw new ModuleCallException(error.Errno, agent.Secrets.Apply(error.Message), traceback);
         }

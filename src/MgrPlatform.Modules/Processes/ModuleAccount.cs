@@ -13,6 +13,8 @@ public sealed class ModuleAccount
     private long _failures;
     private long _denied;
     private long _timeouts;
+    private long _requestFailures;
+    private long _requestTimeouts;
     private string _lastError = "";
     private DateTimeOffset _lastErrorTime;
     private string _lastDenial = "";
@@ -31,13 +33,16 @@ public sealed class ModuleAccount
 
     public long Calls => Volatile.Read(ref _calls);
 
-    /// <summary>Commands that failed because of an exception, a malformed reply or the exit of the run.</summary>
+    /// <summary>Calls of any handler that failed because of an exception, a malformed reply or the exit of the run.</summary>
     public long Failures => Volatile.Read(ref _failures);
 
     /// <summary>Calls to the host that the manifest does not allow.</summary>
     public long Denied => Volatile.Read(ref _denied);
 
     public long Timeouts => Volatile.Read(ref _timeouts);
+
+    /// <summary>The part of <see cref="Failures"/> and <see cref="Timeouts"/> that concerns commands and HTTP requests.</summary>
+    public (long Failures, long Timeouts) OfRequests => (Volatile.Read(ref _requestFailures), Volatile.Read(ref _requestTimeouts));
 
     public string LastDenial => Volatile.Read(ref _lastDenial);
 
@@ -85,15 +90,17 @@ public sealed class ModuleAccount
         Latency.Add(duration);
     }
 
-    public void CountFailure(string error, DateTimeOffset time)
+    public void CountFailure(string error, DateTimeOffset time, bool isRequest = false)
     {
         Interlocked.Increment(ref _failures);
+        Interlocked.Add(ref _requestFailures, isRequest ? 1 : 0);
         SetLastError(error, time);
     }
 
-    public void CountTimeout(string error, DateTimeOffset time)
+    public void CountTimeout(string error, DateTimeOffset time, bool isRequest = false)
     {
         Interlocked.Increment(ref _timeouts);
+        Interlocked.Add(ref _requestTimeouts, isRequest ? 1 : 0);
         SetLastError(error, time);
     }
 

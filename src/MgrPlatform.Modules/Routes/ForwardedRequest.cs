@@ -1,3 +1,5 @@
+using System.Net.Http.Headers;
+using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
@@ -18,7 +20,7 @@ internal sealed class ForwardedRequest
 
     private readonly Dictionary<string, string[]> _query = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _headers = new(StringComparer.Ordinal);
-    private readonly byte[] _body;
+    private byte[] _body;
 
     /// <exception cref="InvalidOperationException">A member has the wrong type.</exception>
     public ForwardedRequest(JsonElement parameters)
@@ -60,6 +62,39 @@ internal sealed class ForwardedRequest
 
     public bool MayWrite { get; }
 
+    /// <summary>Applies the charset that the client has declared, so that the SDKs need to read only UTF-8.</summary>
+    /// <returns>The response for a body that cannot be decoded, or null.</returns>
+    public RouteReply? ConvertToUtf8()
+    {
+        if (_body.Length == 0 || !MediaTypeHeaderValue.TryParse(_headers.GetValueOrDefault("content-type"), out var type)
+            || type.CharSet?.Trim('"').ToLowerInvariant() is not { } charset || charset == "binary")
+        {
+            return null;
+        }
+
+        if (StrictEncoding(charset) is not { } encoding)
+        {
+            return RouteReply.Error(415, $"the charset '{Line(charset)}' is not supported; use utf-8");
+        }
+
+        try
+        {
+            _body = Encoding.UTF8.GetBytes(encoding.GetString(_body));
+        }
+        catch (DecoderFallbackException)
+        {
+            return RouteReply.Error(400, $"the request's body is not valid {charset}");
+        }
+
+        if (encoding is not UTF8Encoding)
+        {
+            type.CharSet = "utf-8";
+            _headers["content-type"] = type.ToString();
+        }
+
+        return null;
+    }
+
     /// <summary>Writes the parameters of <c>route</c>.</summary>
     public void Write(Utf8JsonWriter writer, RouteMatch match)
     {
@@ -90,6 +125,16 @@ internal sealed class ForwardedRequest
             writer.WriteBase64String("body_base64", _body);
         }
     }
+
+    private Encoding? StrictEncoding(string charset) => charset switch
+    {
+        "utf-8" or "utf8" => new UTF8Encoding(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true),
+        "us-ascii" or "ascii" => Encoding.GetEncoding("us-ascii", EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback),
+        "iso-8859-1" or "latin1" => Encoding.Latin1,
+        "utf-16" or "utf-16le" or "utf-16be" => new UnicodeEncoding(
+            bigEndian: charset == "utf-16be" || _body is [0xFE, 0xFF, ..], byteOrderMark: false, throwOnInvalidBytes: true),
+        _ => null,
+    };
 
     private static List<JsonProperty> Members(JsonElement parameters, string name) =>
         parameters.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? [.. value.EnumerateObject()] : [];

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
@@ -59,6 +60,11 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
             // Matched against the run that handles it: an upgrade may have changed the route's permission.
             var match = RouteMatch.Find(agent.Name, [.. run.Declarations.All<RouteDeclaration>()], request.Method, request.Path);
             Authorize(request, match.Route, guardWrite);
+            if ((run.Calls?.Level ?? run.Plugin.Level).Has(LevelRule.RequestCharset) && request.ConvertToUtf8() is { } refusal)
+            {
+                return refusal;
+            }
+
             if (sender is not null)
             {
                 agent.ReceiveSecrets(sender.Agent, MessageTexts.Of(parameters));
@@ -66,7 +72,7 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
 
             using var trigger = triggers.Begin(agent.Name, "route", match.Route.Name, $" by {request.Caller}");
             var call = new QueuedCall("route", match.Route.Name, writer => request.Write(writer, match));
-            async Task<RouteReply> HandleAsync() => Read(agent, match.Route, await run.CallAsync(call, cancellationToken));
+            async Task<RouteReply> HandleAsync() => Read(agent, run, call.Handler, await run.CallAsync(call, cancellationToken));
             return sender is null
                 ? await HandleAsync()
                 : await gate.ForwardAsync(sender, agent.Name, $"route '{match.Route.Name}'", HandleAsync);
@@ -90,31 +96,27 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
     }
 
     /// <summary>The details of a failure go to the module's log, and not to the HTTP client.</summary>
-    private RouteReply Read(ModuleAgent agent, RouteDeclaration route, CallOutcome outcome)
+    private static RouteReply Read(ModuleAgent agent, ModuleRun run, HandlerName route, CallOutcome outcome)
     {
         if (outcome is { HasThrown: false, Failure: { Code: -Errno.TryAgain or -Errno.TimedOut } busy })
         {
             throw new ModuleCallException(busy.Code, busy.Status);
         }
 
-        var problem = outcome.Failure?.Status;
         try
         {
-            if (problem is null)
+            if (outcome.Failure is null)
             {
                 return RouteReply.Read(
-                    outcome.Response,
-                    text => agent.Log.Write(LogLevel.Warning, ModuleLog.ProtocolSource, $"the route '{route.Name}' {text}"));
+                    outcome.Response, text => agent.Log.Write(LogLevel.Warning, ModuleLog.ProtocolSource, $"the {route} {text}"));
             }
         }
         catch (FormatException error)
         {
-            problem = $"its response is invalid: {error.Message}";
-            agent.Account.CountFailure($"'{route.Name}': {problem}", env.Time.GetUtcNow());
+            run.Failures.Report(route, $"its response is invalid: {error.Message}");
         }
 
-        agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, $"the route '{route.Name}' failed: {problem}");
         throw new ModuleCallException(
-            -Errno.InputOutput, $"the route '{route.Name}' of module '{agent.Name}' failed; see 'ceph module logs {agent.Name}'");
+            -Errno.InputOutput, $"the {route} of module '{agent.Name}' failed; see 'ceph module logs {agent.Name}'");
     }
 }

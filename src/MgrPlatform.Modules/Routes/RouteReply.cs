@@ -2,8 +2,10 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Findings;
+using MgrPlatform.Modules.Tables;
 using static MgrPlatform.Modules.Basics.DeclarationFields;
 
 namespace MgrPlatform.Modules.Routes;
@@ -41,6 +43,17 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
         return new RouteReply((int)status.Value, headers, body);
     }
 
+    /// <summary>A refusal in the form that the SDKs give to their own.</summary>
+    public static RouteReply Error(int status, string message) => new(
+        status,
+        new(StringComparer.Ordinal) { ["content-type"] = "application/json" },
+        JsonBytes.Write(writer =>
+        {
+            writer.WriteStartObject();
+            writer.WriteString("error", message);
+            writer.WriteEndObject();
+        }).ToArray());
+
     /// <summary>Writes the result of <c>call_route</c>.</summary>
     public void Write(Utf8JsonWriter writer)
     {
@@ -57,6 +70,11 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
 
     private static (byte[] Body, string ContentType) ReadBody(JsonElement response, Action<string> warn)
     {
+        if (TableReply.Find(response) is { } tables)
+        {
+            return (JsonBytes.Write(tables.WriteObjects).ToArray(), "application/json");
+        }
+
         if (response.TryGetProperty("json", out var json))
         {
             var rendered = TryGet(response, "findings", out var findings) ? RenderFindings(findings, json, warn) : null;

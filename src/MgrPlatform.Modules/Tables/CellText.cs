@@ -9,6 +9,7 @@ namespace MgrPlatform.Modules.Tables;
 internal static class CellText
 {
     private const double MaxExactInteger = 9007199254740992;
+    private const double MaxFixed = 1e21;
     private const double LastUnixTime = 253402300799;
 
     private static readonly string[] ByteUnits = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
@@ -17,12 +18,14 @@ internal static class CellText
     private static CultureInfo Invariant => CultureInfo.InvariantCulture;
 
     /// <summary>For a person. Text in a numeric column, such as "n/a", is printed as it is.</summary>
-    public static string Plain(JsonElement cell, CellKind kind) => cell.ValueKind switch
+    public static string Plain(JsonElement cell, ResultColumn column) => cell.ValueKind switch
     {
         JsonValueKind.Null => "-",
         JsonValueKind.String => ModuleText.OneLine(cell.GetString()!),
-        JsonValueKind.Number when cell.TryGetDouble(out var value) && double.IsFinite(value) => kind switch
+        JsonValueKind.Number when cell.TryGetDouble(out var value) && double.IsFinite(value) => column.Kind switch
         {
+            CellKind.Number when column.Decimals is { } decimals => Fixed(cell, factor: 1, decimals),
+            CellKind.Percent when column.Decimals is { } decimals => Fixed(cell, factor: 100, decimals) + "%",
             CellKind.Number when !double.IsInteger(value) => Rounded(value),
             CellKind.Bytes => Bytes(value),
             CellKind.Percent => (value * 100).ToString("0.0", Invariant) + "%",
@@ -95,6 +98,10 @@ internal static class CellText
         var text = value.ToString("R", Invariant);
         return text.Contains('.', StringComparison.Ordinal) ? text : text.Replace("E", ".0E", StringComparison.Ordinal);
     }
+
+    private static string Fixed(JsonElement cell, int factor, int decimals) => Math.Abs(cell.GetDouble()) < MaxFixed
+        ? (cell.GetDecimal() * factor).ToString($"F{decimals}", Invariant)
+        : (cell.GetDouble() * factor).ToString("R", Invariant);
 
     private static string Rounded(double value) => value.ToString(Math.Abs(value) < 0.01 ? "G3" : "0.###", Invariant);
 

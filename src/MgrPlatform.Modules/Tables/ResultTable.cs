@@ -10,9 +10,17 @@ namespace MgrPlatform.Modules.Tables;
 internal sealed record ResultTable(ImmutableArray<ResultColumn> Columns, ImmutableArray<JsonElement[]> Rows)
 {
     // Keys and padding are repeated in every row, so these bound the size of the output.
+    public const int MaxCells = 3_000_000;
     private const int MaxColumns = 64;
-    private const int MaxCells = 3_000_000;
     private const int MaxKeyLength = 64;
+
+    private const int MaxDecimals = 9;
+
+    /// <summary>The line above the table, or empty.</summary>
+    public string Title { get; init; } = "";
+
+    /// <summary>A cell for each column, which is set only if that column has a total. Null if none has.</summary>
+    public JsonElement[]? Total { get; init; }
 
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
     public static ResultTable Read(JsonElement table)
@@ -31,10 +39,29 @@ internal sealed record ResultTable(ImmutableArray<ResultColumn> Columns, Immutab
         RefuseDuplicates(columns.Select(static column => column.Key), "column");
         var rows = List(table, "rows", "", MaxCells / columns.Length);
         var wrong = rows.FindIndex(row => row.ValueKind != JsonValueKind.Array || row.GetArrayLength() != columns.Length);
-        return wrong < 0
-            ? new ResultTable(columns, [.. rows.Select(static row => row.EnumerateArray().ToArray())])
-            : throw new FormatException($"'rows[{wrong}]' is not a list of {columns.Length} cells, one for each column");
+        if (wrong >= 0)
+        {
+            throw new FormatException($"'rows[{wrong}]' is not a list of {columns.Length} cells, one for each column");
+        }
+
+        // The total is that of the rounded cells, so that the printed column adds up.
+        ImmutableArray<JsonElement[]> cells = [.. rows.Select(ReadRow)];
+        return new ResultTable(columns, cells)
+        {
+            Title = ModuleText.OneLine(Text(table, "title", "", "")),
+            Total = columns.Any(static column => column.HasTotal) ? [.. columns.Select(Sum)] : null,
+        };
+
+        JsonElement[] ReadRow(JsonElement row) => [.. row.EnumerateArray().Select((cell, index) => CellMath.Round(cell, columns[index]))];
+
+        JsonElement Sum(ResultColumn column, int index) => column.HasTotal ? CellMath.Sum([.. cells.Select(row => row[index])]) : default;
     }
+
+    /// <summary>Reads the key of a column or a table.</summary>
+    public static string ReadKey(JsonElement owner, string where) =>
+        ModuleText.OneLine(Text(owner, "key", where)) is { Length: > 0 and <= MaxKeyLength } key
+            ? key
+            : throw new FormatException($"'{where}key' must have 1 to {MaxKeyLength} characters");
 
     public static string NameOf(CellKind kind) => kind.ToString().ToLowerInvariant();
 
@@ -51,15 +78,36 @@ internal sealed record ResultTable(ImmutableArray<ResultColumn> Columns, Immutab
     private static ResultColumn ReadColumn(JsonElement column, int index)
     {
         var where = $"columns[{index}].";
-        var key = ModuleText.OneLine(Text(column, "key", where));
-        if (key.Length is 0 or > MaxKeyLength)
-        {
-            throw new FormatException($"'{where}key' must have 1 to {MaxKeyLength} characters");
-        }
-
+        var key = ReadKey(column, where);
         var kinds = Enum.GetValues<CellKind>();
         var names = Array.ConvertAll(kinds, NameOf);
         var kind = kinds[Array.IndexOf(names, Choice(column, "kind", where, names, "text"))];
-        return new ResultColumn(key, ModuleText.OneLine(Text(column, "title", where, key.ToUpperInvariant())), kind);
+        var title = ModuleText.OneLine(Text(column, "title", where, key.ToUpperInvariant()));
+        var hasTotal = Flag(column, "total", where, fallback: false);
+        if (hasTotal && index == 0)
+        {
+            throw new FormatException($"the first column, '{key}', cannot have a total, because it holds the label of that row");
+        }
+
+        return hasTotal && kind is CellKind.Text or CellKind.Time
+            ? throw new FormatException($"the column '{key}' has the kind {NameOf(kind)}, which cannot have a total")
+            : new ResultColumn(key, title, kind, ReadDecimals(column, key, kind), hasTotal);
+    }
+
+    private static int? ReadDecimals(JsonElement column, string key, CellKind kind)
+    {
+        if (!TryGet(column, "decimals", out var value))
+        {
+            return null;
+        }
+
+        if (kind is not (CellKind.Number or CellKind.Percent))
+        {
+            throw new FormatException($"the column '{key}' has the kind {NameOf(kind)}; only number and percent can have decimals");
+        }
+
+        return Finite(value) is >= 0 and <= MaxDecimals and var decimals && double.IsInteger(decimals)
+            ? (int)decimals
+            : throw new FormatException($"the decimals of the column '{key}' must be a whole number from 0 to {MaxDecimals}");
     }
 }

@@ -5,7 +5,7 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Modules.Tables;
 
-/// <summary>A list of objects as JSON, YAML or XML. The YAML is what <c>mgrp ceph</c> makes of the JSON, so both CLIs agree.</summary>
+/// <summary>Rows or tables as JSON, YAML or XML. The YAML is what <c>mgrp ceph</c> makes of the JSON, so both CLIs agree.</summary>
 internal static class StructuredOutput
 {
     public static bool IsStructured(string format) => format is "json" or "json-pretty" or "yaml" or "xml" or "xml-pretty";

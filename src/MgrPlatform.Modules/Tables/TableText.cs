@@ -23,8 +23,13 @@ internal static class TableText
         List<string[]> rows =
         [
             [.. columns.Select(static column => column.Title)],
-            .. table.Rows.Select(row => row.Select((cell, index) => CellText.Plain(cell, columns[index].Kind)).ToArray()),
+            .. table.Rows.Select(row => row.Select((cell, index) => CellText.Plain(cell, columns[index])).ToArray()),
         ];
+        if (table.Total is { } total)
+        {
+            rows.Add(["TOTAL", .. columns.Select((column, index) => column.HasTotal ? CellText.Plain(total[index], column) : "").Skip(1)]);
+        }
+
         int[] widths = [.. columns.Select((_, index) => Math.Min(MaxColumnWidth, rows.Max(row => Width(row[index]))))];
         if (maxWidth is { } room && columns.Length <= MaxWrappedColumns)
         {

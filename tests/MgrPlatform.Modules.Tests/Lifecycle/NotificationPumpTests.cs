@@ -14,7 +14,8 @@ public sealed class NotificationPumpTests : IAsyncDisposable
     private readonly NotificationPump _pump;
 
     public NotificationPumpTests() =>
-        _pump = new NotificationPump(_runner, ["osd_map", "clog", "osd_map"], _time, (type, trace) => _failures.Add($"{type}: {trace}"));
+        _pump = new NotificationPump(
+            _runner, ["osd_map", "clog", "osd_map"], _time, (type, error) => _failures.Add($"{type}: {error.Traceback ?? error.Message}"));
 
     public ValueTask DisposeAsync() => _runner.DisposeAsync();
 

@@ -65,6 +65,7 @@ public sealed class ModuleTextTests : IAsyncDisposable
         Assert.Contains(agent.Log.Tail(10), static line => $"{line}".EndsWith(" a?[2J b c: a?[2J?b\n    c", StringComparison.Ordinal));
         Assert.EndsWith(": a?[2J b c", agent.Status().Reason, StringComparison.Ordinal);
         Assert.EndsWith(": a?[2J b c", agent.Status().LastError, StringComparison.Ordinal);
+        Assert.Equal(1, agent.Status().Failures);
     }
 
     [Fact]

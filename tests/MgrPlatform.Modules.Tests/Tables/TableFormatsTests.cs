@@ -76,6 +76,10 @@ public sealed class TableFormatsTests
     [InlineData("""{"columns": [{"key": "a"}, {"key": "a"}]}""", "column 'a' is declared twice")]
     [InlineData("""{"columns": [{"key": "a", "kind": "money"}]}""", "'columns[0].kind' is 'money'")]
     [InlineData("""{"columns": [{"key": "a"}], "rows": [[1], [1, 2]]}""", "'rows[1]' is not a list of 1 cells")]
+    [InlineData("""{"columns": [{"key": "a", "kind": "number", "total": true}]}""", "the first column, 'a', cannot have a total")]
+    [InlineData("""{"columns": [{"key": "a"}, {"key": "b", "kind": "time", "total": true}]}""", "which cannot have a total")]
+    [InlineData("""{"columns": [{"key": "a", "kind": "bytes", "decimals": 1}]}""", "only number and percent can have decimals")]
+    [InlineData("""{"columns": [{"key": "a", "kind": "number", "decimals": 10}]}""", "a whole number from 0 to 9")]
     public async Task An_invalid_table_fails_its_command_with_the_reason(string table, string problem)
     {
         var (result, _) = await ExecuteAsync(table, "");
@@ -92,6 +96,68 @@ public sealed class TableFormatsTests
         Assert.Equal("""{"columns":[{"key":"a","title":"A","kind":"bytes"}],"rows":[[5]]}""", result.OutputText);
         Assert.Equal("json", seen);
     }
+
+    [Theory]
+    [InlineData("number", 2, "20", "20.00", "20")]
+    [InlineData("number", 2, "1234.565", "1234.57", "1234.57")]
+    [InlineData("number", 2, "-0.001", "0.00", "0")]
+    [InlineData("number", 2, "1e-300", "0.00", "0")]
+    [InlineData("number", 0, "2.5", "3", "3")]
+    [InlineData("number", 2, "1e300", "1E+300", "1.0E+300")]
+    [InlineData("number", 2, "null", "-", "null")]
+    [InlineData("percent", 2, "0.123456", "12.35%", "0.1235")]
+    public void A_column_with_decimals_is_rounded_in_every_format(string kind, int decimals, string cell, string plain, string json)
+    {
+        var table = $$"""{"columns": [{"key": "a", "kind": "{{kind}}", "decimals": {{decimals}} }], "rows": [[{{cell}}]]}""";
+
+        Assert.Equal((plain, $"[{{\"a\":{json}}}]\n"), (Render(table, "plain").Split('\n')[1].Trim(), Render(table, "json")));
+    }
+
+    [Theory]
+    [InlineData("", "0")]
+    [InlineData("0.1 0.2", "0.3")]
+    [InlineData("9007199254740993 2", "9007199254740995")]
+    [InlineData("1e-30 1e-30", "2.0E-30")]
+    [InlineData("1 null", "null")]
+    [InlineData("1 \"n/a\"", "null")]
+    [InlineData("1e308 1e308", "null")]
+    public void A_total_is_the_exact_sum_and_is_unknown_if_a_cell_is(string cells, string total)
+    {
+        var rows = string.Join(',', cells.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static cell => $"[null, {cell}]"));
+        var table = $$"""{"columns": [{"key": "a"}, {"key": "b", "kind": "number", "total": true}], "rows": [{{rows}}]}""";
+
+        Assert.EndsWith($"\"total\":{{\"b\":{total}}}}}\n", Render(table, "json"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("plain", "one\nA\nx\n\nSecond\nA        B\nx      1.0\nTOTAL  1.0\n")]
+    [InlineData("yaml", "one:\n- a: x\ntwo:\n  rows:\n  - a: x\n    b: 1\n  total:\n    b: 1\n")]
+    [InlineData(
+        "xml",
+        "<rows><one><item><a>x</a></item></one><two><rows><item><a>x</a><b>1</b></item></rows><total><b>1</b></total></two></rows>\n")]
+    [InlineData(
+        TableFormats.ForConsole,
+        """{"tables":[{"title":"one","columns":[{"key":"a","title":"A","kind":"text"}],"rows":[["x"]]},{"title":"Second","columns":["""
+            + """{"key":"a","title":"A","kind":"text"},{"key":"b","title":"B","kind":"number","decimals":1}],"rows":[["x",1]],"""
+            + "\"total\":{\"b\":1}}]}")]
+    public void Several_tables_are_rendered_in_the_requested_format(string format, string expected)
+    {
+        var response = JsonElement.Parse("""
+            {"retval": 0, "stdout": "", "stderr": "", "tables": [
+                {"key": "one", "columns": [{"key": "a"}], "rows": [["x"]]},
+                {"key": "two", "title": "Second", "rows": [["x", 1]],
+                 "columns": [{"key": "a"}, {"key": "b", "kind": "number", "decimals": 1, "total": true}]}]}
+            """);
+
+        Assert.Equal(expected, CommandMessages.Read(response, format, isCephPlugin: false)!.OutputText);
+    }
+
+    [Theory]
+    [InlineData("""[{"columns": [{"key": "a"}]}]""", "'tables[0].key' is missing")]
+    [InlineData("""[{"key": "t", "columns": []}]""", "in the table 't', the table has no columns")]
+    [InlineData("""[{"key": "t", "columns": [{"key": "a"}]}, {"key": "t", "columns": [{"key": "a"}]}]""", "table 't' is declared twice")]
+    public void An_invalid_list_of_tables_is_refused_with_the_reason(string tables, string problem) => Assert.Equal(
+        problem, Assert.Throws<FormatException>(() => TableReply.Find(JsonElement.Parse($$"""{"tables": {{tables}}}"""))).Message);
 
     private static string OneCell(string kind, string cell) =>
         $$"""{"columns": [{"key": "a", "kind": "{{kind}}"}], "rows": [[{{cell}}]]}""";

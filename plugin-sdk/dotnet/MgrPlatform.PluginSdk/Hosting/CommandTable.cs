@@ -11,21 +11,18 @@ internal sealed class CommandTable
     private readonly Dictionary<string, MethodCall> _remote = new(StringComparer.Ordinal);
     private readonly JsonArray _declarations = [];
 
-    public CommandTable(Type type)
+    public CommandTable(Type type, DeclarationErrors errors)
     {
         foreach (var method in type.GetMethods(MethodCall.AllMethods))
         {
             if (method.GetCustomAttribute<ModuleCommandAttribute>() is { } command)
             {
-                AddCommand(method, command);
+                errors.Collect(() => AddCommand(method, command, errors));
             }
 
-            if (method.GetCustomAttribute<RemoteMethodAttribute>() is { } remote
-                && !_remote.TryAdd(remote.Name ?? SnakeCase.OfMethod(method.Name), new MethodCall(method, typeof(CommandContext))))
+            if (method.GetCustomAttribute<RemoteMethodAttribute>() is { } remote)
             {
-                throw new ModuleCallException(
-                    -ErrorCode.Exists,
-                    $"{type.Name} has two remote methods '{remote.Name ?? SnakeCase.OfMethod(method.Name)}'; rename one.");
+                errors.Collect(() => AddRemote(type, method, remote.Name ?? SnakeCase.OfMethod(method.Name)));
             }
         }
     }
@@ -54,7 +51,15 @@ internal sealed class CommandTable
         ["secret_args"] = ProtocolJson.From(command.SecretArguments),
     };
 
-    private void AddCommand(MethodInfo method, ModuleCommandAttribute command)
+    private void AddRemote(Type type, MethodInfo method, string name)
+    {
+        if (!_remote.TryAdd(name, new MethodCall(method, typeof(CommandContext))))
+        {
+            throw new ModuleCallException(-ErrorCode.Exists, $"{type.Name} has two remote methods '{name}'; rename one.");
+        }
+    }
+
+    private void AddCommand(MethodInfo method, ModuleCommandAttribute command, DeclarationErrors errors)
     {
         var prefix = string.Join(' ', command.Prefix.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
         var call = new MethodCall(method, typeof(CommandContext));
@@ -71,7 +76,7 @@ internal sealed class CommandTable
         var help = new JsonObject();
         foreach (var argument in call.Arguments.Where(static argument => !argument.IsInjected))
         {
-            signature.Append(' ').Append(argument.Declaration());
+            errors.Collect(() => signature.Append(' ').Append(argument.Declaration()));
             if (argument.Attribute is { } attribute && (attribute.Description ?? attribute.Example) is not null)
             {
                 help[argument.Name] = new JsonObject { ["desc"] = attribute.Description ?? "", ["example"] = attribute.Example ?? "" };

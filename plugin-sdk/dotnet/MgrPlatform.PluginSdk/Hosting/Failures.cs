@@ -26,6 +26,16 @@ internal static class Failures
         return new ModuleCallException(-ErrorCode.Invalid, Summarize(error), Traceback(error)) { File = file, Line = line };
     }
 
+    /// <summary>Adds the stack trace to an error that has none, for a handler that cannot pass it on as its reply.</summary>
+    /// <returns>Null for any other exception.</returns>
+    public static ModuleCallException? WithTrace(Exception error) => error switch
+    {
+        CommandException refused => new(refused.Errno, refused.Message, Traceback(error)),
+        ModuleCallException { Traceback: null, Errno: not -ErrorCode.Canceled } failed =>
+            new(failed.Errno, failed.Message, Traceback(error)),
+        _ => null,
+    };
+
     public static string Summarize(Exception error) =>
         Describe(error, static it => $"{it.GetType().Name}: {(IsHeapExhausted(it) ? HeapExhausted : it.Message)}");
 

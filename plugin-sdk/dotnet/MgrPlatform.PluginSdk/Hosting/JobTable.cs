@@ -13,13 +13,13 @@ internal sealed class JobTable
     private readonly Dictionary<string, (MethodCall Step, MethodCall? Cleanup)> _calls = new(StringComparer.Ordinal);
     private readonly JsonArray _declarations = [];
 
-    public JobTable(Type type)
+    public JobTable(Type type, DeclarationErrors errors)
     {
         foreach (var method in type.GetMethods(MethodCall.AllMethods))
         {
             if (method.GetCustomAttribute<JobAttribute>() is { } job)
             {
-                Add(type, method, job);
+                errors.Collect(() => Add(type, method, job));
             }
         }
     }

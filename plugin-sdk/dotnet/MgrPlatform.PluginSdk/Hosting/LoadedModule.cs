@@ -18,24 +18,28 @@ internal sealed class LoadedModule
     private readonly JobTable _jobs;
     private readonly RouteTable _routes;
     private readonly ILogger _log;
+    private readonly IHostChannel _channel;
     private readonly CoalescedWork _apply;
     private readonly CoalescedWork _tell;
 
-    public LoadedModule(MgrModule module, ModuleHost host, ModuleServices? services, ILogger log)
+    public LoadedModule(MgrModule module, ModuleHost host, ModuleServices? services, ILogger log, IHostChannel channel)
     {
         var type = module.GetType();
         Host = host;
         _services = services;
         _log = log;
+        _channel = channel;
         _apply = new CoalescedWork(TakeOptionsAsync);
         _tell = new CoalescedWork(TellAsync);
         Module = module;
         Module.Attach(host, log);
-        _commands = new CommandTable(type);
-        _options = new OptionTable([Module, .. services?.OptionsSources.Select(static source => source.Prototype) ?? []]);
-        _schedules = new ScheduleTable(type, _options);
-        _jobs = new JobTable(type);
-        _routes = new RouteTable(type, host.Rules, services);
+        var errors = new DeclarationErrors();
+        _commands = new CommandTable(type, errors);
+        _options = new OptionTable([Module, .. services?.OptionsSources.Select(static source => source.Prototype) ?? []], errors);
+        _schedules = new ScheduleTable(type, _options, errors);
+        _jobs = new JobTable(type, errors);
+        _routes = new RouteTable(type, host.Rules, services, errors);
+        errors.ThrowIfAny();
         HasServe = Overrides("ServeAsync", typeof(CancellationToken));
         ApplyOptions();
     }
@@ -84,7 +88,7 @@ internal sealed class LoadedModule
         }
     }
 
-    public async ValueTask<CommandReply> ReplyAsync(JsonElement parameters, CancellationToken cancellationToken)
+    public async ValueTask<JsonObject> ReplyAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
         var command = Replies.Member(parameters, "cmd") is { ValueKind: JsonValueKind.Object } map ? JsonObject.Create(map)! : [];
         var milliseconds = Replies.Integer(parameters, "deadline_ms");
@@ -96,28 +100,31 @@ internal sealed class LoadedModule
             await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
             if (_commands.Find(context.Prefix) is not { } call)
             {
-                return await Module.RunCommandAsync(context, cancellationToken).ConfigureAwait(false);
+                return CommandOutcome.Of(await Module.RunCommandAsync(context, cancellationToken).ConfigureAwait(false));
             }
 
             var result = await call.InvokeAsync(Module, null, command, context, cancellationToken).ConfigureAwait(false);
-            return ResultText.Reply(result, context.Format, Host.Rules.Json);
+            return result is ResultTables tables
+                ? CommandOutcome.Of(tables)
+                : CommandOutcome.Of(ResultText.Reply(result, context.Format, Host.Rules.Json));
         }
         catch (CommandException error)
         {
-            return new CommandReply(error.Errno, "", error.Message);
+            return CommandOutcome.Of(new CommandReply(error.Errno, "", error.Message));
         }
         catch (ModuleCallException error)
         {
             // The host or another module refused what the command needed: its sentence says more than a traceback would.
-            return new CommandReply(error.Errno, "", error.Message);
+            return CommandOutcome.Of(new CommandReply(error.Errno, "", error.Message));
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            return CommandReply.Failure(ErrorCode.Canceled, "the command was cancelled: its deadline passed or its client disconnected");
+            return CommandOutcome.Of(
+                CommandReply.Failure(ErrorCode.Canceled, "the command was cancelled: its deadline passed or its client disconnected"));
         }
         catch (Exception error)
         {
-            return CommandReply.Failure(ErrorCode.Invalid, Failures.Traceback(error));
+            return CommandOutcome.Failed(Failures.Summarize(error), Failures.Traceback(error));
         }
     }
 
@@ -184,7 +191,7 @@ internal sealed class LoadedModule
     private void AddMistakes(JsonObject declarations)
     {
         var type = Module.GetType();
-        var check = new SignatureCheck(type, _routes);
+        var check = new SignatureCheck(type, _routes, Host.Rules);
         List<string> warnings = [];
         List<string> notes = _services?.FindInvalidOptions() is { } problem ? [problem] : [];
         List<string> unsupported = [.. _services?.Warnings ?? [], .. check.Warnings];
@@ -275,6 +282,7 @@ internal sealed class LoadedModule
         catch (Exception error)
         {
             LogNotTaken(error);
+            _channel.Notify("config_failed", new JsonObject { ["message"] = Failures.Summarize(error) });
         }
     }
 

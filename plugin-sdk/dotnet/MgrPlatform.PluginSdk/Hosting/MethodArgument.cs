@@ -65,8 +65,8 @@ internal sealed class MethodArgument
         var type = Attribute?.Type ?? (Attribute?.Choices is null ? ValueConversion.ArgumentType(_valueType) : "CephChoices")
             ?? throw new ModuleCallException(
                 -ErrorCode.Invalid,
-                $"{Where()} has type {_parameter.ParameterType.Name}, which is not supported for a command argument; "
-                    + "use string, a number, bool, Guid, IPAddress, an enum or a list of these.");
+                $"{Where()} has type {TypeName.Of(_parameter.ParameterType)}, which is not supported for a command argument; "
+                    + $"use string, bool, {ValueConversion.NumberTypes}, Guid, IPAddress, an enum, or an array of these.");
         var text = $"name={Name},type={type}";
         var choices = Attribute?.Choices ?? (_valueType.IsEnum ? ValueConversion.EnumChoices(_valueType) : null);
         text += choices is null ? "" : $",strings={choices}";

@@ -67,8 +67,14 @@ internal sealed class MethodCall
     }
 
     /// <summary>Calls the method with a value for each parameter, and waits for its result.</summary>
-    public ValueTask<object?> InvokeAsync(MgrModule module, object?[] values) =>
-        UnwrapAsync(_method.Invoke(_method.IsStatic ? null : module, BindingFlags.DoNotWrapExceptions, null, values, null));
+    public ValueTask<object?> InvokeAsync(MgrModule module, object?[] values)
+    {
+        var returned = _method.Invoke(_method.IsStatic ? null : module, BindingFlags.DoNotWrapExceptions, null, values, null);
+
+        // The task may be a helper's, with a value that the method's signature does not publish.
+        var hasNoResult = _method.ReturnType == typeof(Task) && module.Host.Rules.FollowsDeclaredResults;
+        return UnwrapAsync(hasNoResult && returned is Task task ? new ValueTask(task) : returned);
+    }
 
     /// <summary>Turns an asynchronous sequence into a JSON list, and returns any other result unchanged.</summary>
     public static async ValueTask<object?> CollectAsync(object? result, ModuleHost host, CancellationToken cancellationToken) =>

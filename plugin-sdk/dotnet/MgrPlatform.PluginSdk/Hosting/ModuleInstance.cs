@@ -96,7 +96,7 @@ public sealed class ModuleInstance : IAsyncDisposable
                 "migrate_store" => await Loaded().MigrateStoreAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "import_state" => await ImportStateAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "start" => Start(),
-                "command" => _replyLimit.Apply(await CommandAsync(parameters, cancellationToken).ConfigureAwait(false)),
+                "command" => _replyLimit.Apply(await Loaded().ReplyAsync(parameters, cancellationToken).ConfigureAwait(false)),
                 "schedule" or "job" => await RunWorkAsync(method, parameters, cancellationToken).ConfigureAwait(false),
                 "route" => _replyLimit.ApplyToRoute(await Loaded().HandleRouteAsync(parameters, cancellationToken).ConfigureAwait(false)),
                 "notify" => await NotifyAsync(parameters, cancellationToken).ConfigureAwait(false),
@@ -105,6 +105,10 @@ public sealed class ModuleInstance : IAsyncDisposable
                 "shutdown" => await ShutdownAsync(parameters, cancellationToken).ConfigureAwait(false),
                 _ => null,
             };
+        }
+        catch (Exception error) when (method is "schedule" or "job" or "route" or "notify" && Failures.WithTrace(error) is { } traced)
+        {
+            throw traced;
         }
         catch (Exception error) when (error is not ModuleCallException)
         {
@@ -223,7 +227,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         var host = new ModuleHost(_channel, identity, options, store, rules, _time) { ReplyLimit = _replyLimit.ForBody };
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
         var module = Construct(host);
-        var loaded = new LoadedModule(module, host, _services, _log.Logger(identity.Module));
+        var loaded = new LoadedModule(module, host, _services, _log.Logger(identity.Module), _channel);
         _metrics = new MetricBatch(_channel, _log.Logger(identity.Module), parameters);
         var declarations = loaded.Declare(_metrics);
         lock (_gate)
@@ -326,23 +330,6 @@ public sealed class ModuleInstance : IAsyncDisposable
         {
             _channel.Notify("serve_ended", new JsonObject { ["error"] = error });
         }
-    }
-
-    private async ValueTask<JsonObject> CommandAsync(JsonElement parameters, CancellationToken cancellationToken)
-    {
-        var reply = await Loaded().ReplyAsync(parameters, cancellationToken).ConfigureAwait(false);
-        var result = new JsonObject { ["retval"] = reply.Code, ["stdout"] = reply.Output, ["stderr"] = reply.Status };
-        if (reply.Findings is { } findings)
-        {
-            result["findings"] = findings.ToJson();
-        }
-        else if (reply.Table is { } table)
-        {
-            result["stdout"] = "";
-            result["table"] = table.ToJson();
-        }
-
-        return result;
     }
 
     /// <summary>A schedule's run or a job's step is background work like ServeAsync: a shutdown cancels it and waits for it.</summary>

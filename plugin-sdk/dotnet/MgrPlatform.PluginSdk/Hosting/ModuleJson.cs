@@ -20,6 +20,7 @@ internal static class ModuleJson
         JsonElement element => JsonValue.Create(element),
         JsonDocument document => From(document.RootElement),
         ResultTable table => ResultTable.ToObjects(table.ToJson()),
+        ResultTables tables => tables.ToObjects(),
         _ => ScalarJson.From(value) ?? JsonSerializer.SerializeToNode(value, WriteContract.Options),
     };
 

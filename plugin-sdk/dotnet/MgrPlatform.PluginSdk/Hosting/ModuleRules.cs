@@ -19,6 +19,9 @@ internal sealed class ModuleRules
         Validates = rules.Contains("validation_attributes");
         BindsRequests = rules.Contains("request_binding");
         HasConventions = rules.Contains(CheckedConventions);
+        RoutesTakeCommandResults = rules.Contains("command_results");
+        RequiresValidText = rules.Contains("request_charset");
+        FollowsDeclaredResults = rules.Contains("declared_results");
         Json = rules.Contains("json_attributes") ? JsonForm.Attributes : JsonForm.Plain;
         Stored = new StoredJson(Json, JsonForm.Find(Replies.Text(initialize, "stored_json")) ?? Json)
         {
@@ -33,6 +36,12 @@ internal sealed class ModuleRules
     public bool BindsRequests { get; }
 
     public bool HasConventions { get; }
+
+    public bool RoutesTakeCommandResults { get; }
+
+    public bool RequiresValidText { get; }
+
+    public bool FollowsDeclaredResults { get; }
 
     /// <summary>The form of replies, and of request bodies without <see cref="BindsRequests"/>.</summary>
     public JsonForm Json { get; }

@@ -11,9 +11,19 @@ internal sealed class OptionTable
     private readonly List<Option> _options = [];
 
     /// <param name="owners">The objects whose properties are options, with their default values.</param>
-    public OptionTable(object[] owners) => Array.ForEach(owners, Add);
+    /// <param name="errors">Receives the mistakes. The table must not be applied if there are any.</param>
+    public OptionTable(object[] owners, DeclarationErrors errors) => Array.ForEach(owners, owner => Add(owner, errors));
 
-    private void Add(object owner)
+    /// <exception cref="ModuleCallException">An option is declared incorrectly.</exception>
+    public static OptionTable Of(object owner)
+    {
+        var errors = new DeclarationErrors();
+        var table = new OptionTable([owner], errors);
+        errors.ThrowIfAny();
+        return table;
+    }
+
+    private void Add(object owner, DeclarationErrors errors)
     {
         var properties = owner.GetType().GetProperties(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance);
         foreach (var property in properties)
@@ -26,19 +36,20 @@ internal sealed class OptionTable
             var where = $"{property.DeclaringType?.Name}.{property.Name}";
             if (property.GetMethod is null || property.SetMethod is null)
             {
-                throw new ModuleCallException(
-                    -ErrorCode.Invalid, $"{where} is an option and needs a getter and a setter (private ones will do).");
+                errors.Add(new(-ErrorCode.Invalid, $"{where} is an option and needs a getter and a setter (private ones will do)."));
             }
 
             if (ValueConversion.OptionType(TypeOf(property)) is null)
             {
-                throw new ModuleCallException(
+                errors.Add(new(
                     -ErrorCode.Invalid,
-                    $"{where} has type {property.PropertyType.Name}, which is not supported for an option; "
-                        + "use string, bool, a number, TimeSpan, Guid or an enum.");
+                    $"{where} has type {TypeName.Of(property.PropertyType)}, which is not supported for an option; "
+                        + $"use string, bool, {ValueConversion.NumberTypes}, TimeSpan, Guid or an enum."));
             }
 
-            _options.Add(new(attribute.Name ?? SnakeCase.Of(property.Name), owner, property, attribute, property.GetValue(owner)));
+            // Also an invalid option is added, or a schedule that refers to it would be reported as a second mistake.
+            var initial = property.GetMethod is null ? null : property.GetValue(owner);
+            _options.Add(new(attribute.Name ?? SnakeCase.Of(property.Name), owner, property, attribute, initial));
         }
     }
 

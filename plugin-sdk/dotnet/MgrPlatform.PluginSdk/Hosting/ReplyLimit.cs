@@ -39,12 +39,8 @@ internal sealed record ReplyLimit(long Bytes = 16 * 1024 * 1024)
         var (output, status) = ((string)reply["stdout"]!, (string)reply["stderr"]!);
         var fits = (output.Length + (long)status.Length) * 3 <= Bytes
             || (long)Encoding.UTF8.GetByteCount(output) + Encoding.UTF8.GetByteCount(status) <= Bytes;
-        return fits && ((reply["table"] ?? reply["findings"]) is null || Fits(reply)) ? reply : new JsonObject
-        {
-            ["retval"] = -ErrorCode.Invalid,
-            ["stdout"] = "",
-            ["stderr"] = TooLarge,
-        };
+        var isText = (reply["table"] ?? reply["tables"] ?? reply["findings"]) is null;
+        return fits && (isText || Fits(reply)) ? reply : CommandOutcome.Failed(TooLarge);
     }
 
     private bool Fits(JsonObject result)

@@ -26,7 +26,7 @@ internal static class ResultText
         _ => CommandReply.Success(Format(form.Write(result), format)),
     };
 
-    private static string Written(Action<Utf8JsonWriter> write, string format)
+    public static string Written(Action<Utf8JsonWriter> write, string format)
     {
         if (format == "yaml")
         {

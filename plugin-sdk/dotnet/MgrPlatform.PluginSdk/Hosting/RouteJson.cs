@@ -39,6 +39,14 @@ internal static class RouteJson
         {
             json["findings"] = findings.ToJson();
         }
+        else if (response.Body is ResultTable { NeedsRendering: true } table)
+        {
+            json["table"] = table.ToJson();
+        }
+        else if (response.Body is ResultTables { NeedsRendering: true } tables)
+        {
+            json["tables"] = tables.ToJson();
+        }
 
         return json;
     }

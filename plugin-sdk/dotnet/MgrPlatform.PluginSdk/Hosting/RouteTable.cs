@@ -13,7 +13,7 @@ internal sealed class RouteTable
     private readonly ModuleRules _rules;
     private readonly ModuleServices? _services;
 
-    public RouteTable(Type type, ModuleRules rules, ModuleServices? services)
+    public RouteTable(Type type, ModuleRules rules, ModuleServices? services, DeclarationErrors errors)
     {
         _rules = rules;
         _services = services;
@@ -21,7 +21,7 @@ internal sealed class RouteTable
         {
             if (method.GetCustomAttribute<ModuleRouteAttribute>() is { } route)
             {
-                Add(new MethodCall(method, typeof(RouteRequest)), route);
+                errors.Collect(() => Add(new MethodCall(method, typeof(RouteRequest)), route));
             }
         }
     }
@@ -78,10 +78,24 @@ internal sealed class RouteTable
         _ => 500,
     };
 
+    private static object? OutputOf(CommandReply reply) => reply switch
+    {
+        { IsSuccess: false } => throw new CommandException(reply.Code, reply.Status),
+        { Findings: { } findings } => findings,
+        { Table: { } table } => table,
+        _ => reply.Output.Length > 0 ? reply.Output : null,
+    };
+
     private async ValueTask<object?> ExecuteAsync(
         object? returned, RouteRequest request, ModuleHost host, CancellationToken cancellationToken)
     {
         var json = _services?.Json;
+        returned = returned switch
+        {
+            CommandReply reply when _rules.RoutesTakeCommandResults => OutputOf(reply),
+            Action<Utf8JsonWriter> write => JsonNode.Parse(ResultText.Written(write, "json")),
+            _ => returned,
+        };
         if (returned is not null && FrameworkTypes.IsHttpResult(returned.GetType()))
         {
             return await AspNetResult.ExecuteAsync(returned, request, host, json, cancellationToken).ConfigureAwait(false);

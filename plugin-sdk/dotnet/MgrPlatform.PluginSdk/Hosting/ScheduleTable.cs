@@ -10,13 +10,13 @@ internal sealed class ScheduleTable
     private readonly Dictionary<string, MethodCall> _calls = new(StringComparer.Ordinal);
     private readonly JsonArray _declarations = [];
 
-    public ScheduleTable(Type type, OptionTable options)
+    public ScheduleTable(Type type, OptionTable options, DeclarationErrors errors)
     {
         foreach (var method in type.GetMethods(MethodCall.AllMethods))
         {
             if (method.GetCustomAttribute<ScheduleAttribute>() is { } schedule)
             {
-                Add(method, schedule, options);
+                errors.Collect(() => Add(method, schedule, options));
             }
         }
     }

@@ -23,10 +23,12 @@ internal sealed class SignatureCheck
     ];
 
     private readonly RouteTable _routes;
+    private readonly ModuleRules _rules;
 
-    public SignatureCheck(Type module, RouteTable routes)
+    public SignatureCheck(Type module, RouteTable routes, ModuleRules rules)
     {
         _routes = routes;
+        _rules = rules;
         try
         {
             Inspect(module);
@@ -94,7 +96,7 @@ internal sealed class SignatureCheck
     private static bool ChangesNothing(CustomAttributeData attribute) =>
         attribute is { AttributeType.Name: "FromQueryAttribute" or "FromRouteAttribute", NamedArguments.Count: 0 };
 
-    private static string? FindResultProblem(MethodInfo method, Type role)
+    private string? FindResultProblem(MethodInfo method, Type role)
     {
         var type = method.ReturnType;
         if (type == typeof(void) && method.IsDefined(typeof(AsyncStateMachineAttribute)))
@@ -115,10 +117,10 @@ internal sealed class SignatureCheck
             nameof(ScheduleAttribute) when !IsTask(type) => null,
             nameof(JobAttribute) =>
                 type.IsAssignableFrom(typeof(JobStep)) ? null : $"returns {NameOf(type)}, which is ignored; return a JobStep",
-            nameof(ModuleCommandAttribute) when type == typeof(Action<Utf8JsonWriter>) => null,
+            nameof(ModuleCommandAttribute) or nameof(ModuleRouteAttribute) when type == typeof(Action<Utf8JsonWriter>) => null,
             nameof(ModuleRouteAttribute) when type == typeof(RouteResponse) || FrameworkTypes.IsHttpResult(type) => null,
-            nameof(ModuleRouteAttribute) when type == typeof(CommandReply) =>
-                "returns CommandReply, so a failure has status 200; throw a CommandException instead",
+            nameof(ModuleRouteAttribute) when type == typeof(CommandReply) && !_rules.RoutesTakeCommandResults =>
+                "returns CommandReply, so a failure has status 200; throw a CommandException instead, or use level 0.9",
             _ => FindJsonProblem(AsyncSequence.ItemTypeOf(type) ?? type, []),
         };
     }

@@ -8,6 +8,9 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>Texts and JSON values to the C# types that options and arguments may have, and what Ceph calls those types.</summary>
 internal static class ValueConversion
 {
+    /// <summary>The numeric types that are supported, for messages.</summary>
+    public const string NumberTypes = "int, long, uint, ulong, double, float";
+
     /// <summary>Converts a value as Ceph's clients and configuration write it; numbers and booleans may come as text.</summary>
     public static bool TryConvert(string text, Type type, out object? value)
     {

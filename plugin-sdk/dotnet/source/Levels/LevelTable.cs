@@ -37,5 +37,11 @@ internal static class LevelTable
             "'ConfigureServices', 'ValidateOnStart' and JSON options apply, and 'check' fails for an ignored convention."),
         ("exclusive_changes", "0.9", null,
             "A constructor acts only after the old code has exited, and cannot write to the store before a migration."),
+        ("command_results", "0.9", null,
+            "A route that returns a command's return code, stdout and stderr responds with stdout, or with an error status."),
+        ("request_charset", "0.9", null,
+            "A request's body is converted from its declared charset to UTF-8. Invalid text gives status 400."),
+        ("declared_results", "0.9", "dotnet",
+            "A handler that is declared as 'Task' has no result."),
     ];
 }

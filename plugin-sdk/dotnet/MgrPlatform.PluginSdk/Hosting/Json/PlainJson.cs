@@ -41,6 +41,7 @@ internal static class PlainJson
             _ when ScalarJson.From(value) is { } scalar => scalar,
             byte[] bytes => JsonValue.Create(Convert.ToBase64String(bytes)),
             ResultTable table => ResultTable.ToObjects(table.ToJson()),
+            ResultTables tables => tables.ToObjects(),
             IDictionary map => FromMap(map, depth, onObject),
             IEnumerable list => FromList(list, depth, onObject),
             _ => FromObject(value, depth, onObject),

@@ -83,7 +83,7 @@ internal static class WriteContract
     {
         public override bool CanConvert(Type typeToConvert) => (Nullable.GetUnderlyingType(typeToConvert) ?? typeToConvert) is var type
             && (ScalarJson.HasOwnForm(type) || type == typeof(float) || type == typeof(JsonElement)
-                || type.IsAssignableTo(typeof(ResultTable)));
+                || type.IsAssignableTo(typeof(ResultTable)) || type == typeof(ResultTables));
 
         public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options)
         {

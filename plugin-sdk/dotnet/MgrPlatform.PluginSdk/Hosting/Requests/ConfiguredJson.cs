@@ -27,7 +27,8 @@ internal sealed class ConfiguredJson
     public async Task<object?> ApplyAsync(object? returned, ReplyLimit limit, CancellationToken cancellationToken)
     {
         var response = returned as RouteResponse ?? new RouteResponse(200, returned);
-        if (response.Body is null or string or byte[] or ReadOnlyMemory<byte> or ResultFindings)
+        if (response.Body is null or string or byte[] or ReadOnlyMemory<byte> or ResultFindings
+            or ResultTable { NeedsRendering: true } or ResultTables)
         {
             return returned;
         }
@@ -47,7 +48,8 @@ internal sealed class ConfiguredJson
     private sealed class SdkResultWriter : JsonConverter<object>
     {
         public override bool CanConvert(Type typeToConvert) =>
-            typeToConvert.IsAssignableTo(typeof(ResultTable)) || typeToConvert == typeof(ResultFindings);
+            typeToConvert.IsAssignableTo(typeof(ResultTable))
+            || typeToConvert == typeof(ResultTables) || typeToConvert == typeof(ResultFindings);
 
         public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
             throw new NotSupportedException("these options are only for writing");

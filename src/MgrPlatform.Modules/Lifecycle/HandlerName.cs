@@ -1,0 +1,14 @@
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>Identifies a handler of a module in messages.</summary>
+/// <param name="Kind">Such as <c>command</c> or <c>schedule</c>.</param>
+internal readonly record struct HandlerName(string Kind, string Name)
+{
+    /// <summary>Whether it handles the requests of clients, which the module's counter of calls includes.</summary>
+    public bool IsRequest => Kind is "command" or "route";
+
+    /// <summary>How the module's last error begins.</summary>
+    public string Label => IsRequest ? $"'{Name}'" : ToString();
+
+    public override string ToString() => $"{Kind} '{Name}'";
+}

@@ -1,0 +1,102 @@
+using System.Text.Json;
+using MgrPlatform.PluginSdk.Testing;
+
+namespace MgrPlatform.PluginSdk.Tests;
+
+public sealed class HandlerResultTests
+{
+    [Theory]
+    [InlineData("0.8", "session", 200)]
+    [InlineData("0.9", "", 204)]
+    public async Task From_level_0_9_a_handler_that_is_declared_as_Task_has_no_result(string level, string output, int status)
+    {
+        await using var host = await Loading.AtLevelAsync<Results>(level);
+
+        Assert.Equal(output, (await host.CommandAsync("refresh")).Output);
+        Assert.Equal(output, $"{await host.RemoteAsync("refresh")}");
+        Assert.Equal(status, (await host.RequestAsync("GET", "/refresh")).Status);
+    }
+
+    [Theory]
+    [InlineData("0.8", 200, 1)]
+    [InlineData("0.9", 409, 0)]
+    public async Task From_level_0_9_a_route_can_return_a_command_reply(string level, int status, int warnings)
+    {
+        await using var host = await Loading.AtLevelAsync<Results>(level);
+
+        Assert.Equal(status, (await host.RequestAsync("GET", "/busy")).Status);
+        Assert.Equal(warnings, host.Declarations["warnings"]!.AsArray().Count);
+    }
+
+    [Theory]
+    [InlineData("0.8", 200)]
+    [InlineData("0.9", 400)]
+    public async Task From_level_0_9_a_JSON_body_that_is_not_UTF_8_is_refused(string level, int status)
+    {
+        await using var host = await Loading.AtLevelAsync<Results>(level);
+        var call = new RouteCall("a", "POST", "/tenants") { MayWrite = true, Body = (byte[])[.. "{\"name\": \""u8, 0xF6, .. "\"}"u8] };
+
+        Assert.Equal(status, (await host.CallRouteAsync(call)).Status);
+    }
+
+    [Fact]
+    public async Task A_route_can_write_its_JSON_as_a_command_can()
+    {
+        await using var host = await Loading.AtLevelAsync<Results>("0.9");
+
+        Assert.Equal("7", (await host.RequestAsync("GET", "/written")).Text);
+    }
+
+    [Fact]
+    public async Task One_failed_load_reports_every_mistake_with_the_type_as_it_was_written()
+    {
+        var error = await Assert.ThrowsAsync<ModuleCallException>(() => TestHost.StartAsync<Mistaken>());
+
+        const string Numbers = "use string, bool, int, long, uint, ulong, double, float,";
+        const string ForArgument =
+            $"which is not supported for a command argument; {Numbers} Guid, IPAddress, an enum, or an array of these.";
+        Assert.Equal(
+            [
+                "the module's declarations have 4 mistakes:",
+                $"Mistaken.Report: parameter since has type DateTime?, {ForArgument}",
+                $"Mistaken.Report: parameter limits has type List<decimal>, {ForArgument}",
+                $"Mistaken.Price has type decimal, which is not supported for an option; {Numbers} TimeSpan, Guid or an enum.",
+                "Mistaken.Untimed is a schedule and needs exactly one of Every, EveryOption and Cron.",
+            ],
+            error.Message.Split('\n'));
+    }
+
+    private sealed record Tenant(string Name);
+
+    private sealed class Results : MgrModule
+    {
+        [ModuleCommand("refresh")]
+        [ModuleRoute("GET", "/refresh")]
+        [RemoteMethod]
+        public static Task RefreshAsync() => Task.FromResult("session");
+
+        [ModuleRoute("GET", "/busy")]
+        public static CommandReply Busy() => CommandReply.Failure(ErrorCode.Busy, "try later");
+
+        [ModuleRoute("POST", "/tenants")]
+        public static string Add(Tenant tenant) => tenant.Name;
+
+        [ModuleRoute("GET", "/written")]
+        public static Action<Utf8JsonWriter> Written() => static writer => writer.WriteNumberValue(7);
+    }
+
+    private sealed class Mistaken : MgrModule
+    {
+        [ModuleOption]
+        public decimal Price { get; set; }
+
+        [ModuleCommand("report")]
+        public static string Report(DateTime? since, List<decimal> limits) => $"{since} {limits}";
+
+        [Schedule(EveryOption = nameof(Price))]
+        public static string Timed() => "";
+
+        [Schedule]
+        public static string Untimed() => "";
+    }
+}
