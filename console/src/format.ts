@@ -14,6 +14,9 @@ export const count = (value = 0): string => SHORT.format(value);
 /** Unlike count, it keeps the digits of a small fraction. */
 export const number = (value: number): string => (Math.abs(value) < 100 ? PRECISE : SHORT).format(value);
 
+export const fixed = (value: number, decimals: number): string => (
+  value.toLocaleString('en', { minimumFractionDigits: decimals, maximumFractionDigits: decimals }));
+
 export const percent = (share: number): string => `${count(100 * (share || 0))} %`;
 
 export function bytes(value = 0): string {

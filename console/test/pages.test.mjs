@@ -72,6 +72,18 @@ testPage('planner', { plugins: 'console/test/planner' }, async (page, dev, conte
     assert.equal(await page.locator('main img').count(), 0);
   });
 
+  await context.test('a reply has several titled tables, and a total that stays last and has no threshold', async () => {
+    await go(page, 'pages/planner/costs');
+    const costs = section(page, 'Costs');
+    assert.deepEqual(await rowsOf(page, 'Racks'), [['r1', '1,234.57'], ['r2', '20.00'], ['Total', '1,254.57']]);
+    assert.deepEqual(await costs.locator('h3').allInnerTexts(), ['Racks', 'spares']);
+    assert.equal(await costs.locator('.marked').count(), 0);
+    await press(costs, 'COST');
+    await see(costs, '▲');
+    assert.deepEqual((await rowsOf(page, 'Racks')).map(([rack]) => rack), ['r2', 'r1', 'Total']);
+    assert.deepEqual(await section(page, 'Stock').locator('b').allInnerTexts(), ['3']);
+  });
+
   await context.test('mistakes in a page are named, and sections share a call', async () => {
     let calls = 0;
     page.on('request', (request) => (calls += Number(request.url().includes('?format=table-json&prefix=planner+usage'))));

@@ -1,7 +1,7 @@
 // The parts of a findings reply that tables do not have.
-import { isTable, type Cell, type Note, type Table } from '../outputModel';
+import { isTable, totalRow, type Cell, type Column, type Note, type Table } from '../outputModel';
 import type { Section } from '../pageModel';
-import { CellText, isNumeric, moodOfSeverity, titleOf, type ViewProps } from './HintedTable';
+import { CellText, isNumeric, moodOfSeverity, textOf, titleOf, type ViewProps } from './HintedTable';
 import { useFirstRows } from './TableViews';
 
 /** With more columns, a row becomes a block on a phone. */
@@ -38,6 +38,7 @@ export function NoteView({ note: { title, severity, lines } }: { note: Note }) {
 export function WrappedTable({ label, table }: ViewProps) {
   const { columns } = table;
   const [rows, more] = useFirstRows(table);
+  const total = totalRow(table);
   const before = columns.findIndex(({ key }) => key === 'before');
   const classes = columns.map((column, index) => {
     const isShort = rows.every((row) => String(row[index]).length <= SHORT_TEXT);
@@ -46,6 +47,9 @@ export function WrappedTable({ label, table }: ViewProps) {
   const heads = columns.map((column) => (
     <th class={isNumeric(column) ? 'right' : ''}>{titleOf(column).trim() || <span class="unseen">{column.key}</span>}</th>
   ));
+  const totalCell = (column: Column, index: number) => (
+    <td class={classes[index]} data-label={titleOf(column)}><b>{textOf(total![index], column)}</b></td>
+  );
   function cell(row: Cell[], index: number) {
     const column = columns[index];
     const text = <CellText cell={row[index]} column={column} />;
@@ -57,6 +61,7 @@ export function WrappedTable({ label, table }: ViewProps) {
       <table aria-label={label} class={columns.length > PHONE_COLUMNS ? 'wrapped blocks' : 'wrapped'}>
         <thead><tr>{heads}</tr></thead>
         <tbody class="rows">{rows.map((row) => <tr>{columns.map((_column, index) => cell(row, index))}</tr>)}</tbody>
+        {total && <tfoot class="rows"><tr>{columns.map(totalCell)}</tr></tfoot>}
       </table>
       {more}
     </>

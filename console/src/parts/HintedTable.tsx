@@ -1,12 +1,13 @@
 import type { ComponentChildren } from 'preact';
 import { useContext, useMemo, useState } from 'preact/hooks';
 import { DownContext, namesDown } from '../clusterState';
-import { bytes, dateTime, duration, number, percent, type Format } from '../format';
+import { bytes, dateTime, duration, fixed, number, percent, type Format } from '../format';
 import { LEVEL_MOODS, reachedBy, type Limit } from '../limits';
-import type { Cell, Column, Table } from '../outputModel';
+import { totalRow, type Cell, type Column, type Table } from '../outputModel';
 import { DownMark } from './Health';
 import { LongList } from './LongList';
 
+const MAX_DECIMALS = 9;
 const ACTIONS_HEAD = <span class="unseen">Actions</span>;
 
 export interface ViewProps { label: string; table: Table; buttons?: (row: Cell[]) => ComponentChildren }
@@ -44,7 +45,10 @@ export function seriesByKind({ columns, rows }: Table): { kind: string; series: 
   return [...kinds].map((kind) => ({ kind, series: numeric.filter((index) => columns[index].kind === kind).map(seriesOf) }));
 }
 
-export function textOf(cell: Cell | undefined, { kind }: Column): string {
+export function textOf(cell: Cell | undefined, { kind, decimals }: Column): string {
+  if (typeof cell === 'number' && decimals !== undefined && decimals >= 0 && decimals <= MAX_DECIMALS) {
+    return kind === 'percent' ? `${fixed(100 * cell, decimals)} %` : fixed(cell, decimals);
+  }
   const format = formatOf(kind);
   return typeof cell === 'number' && format ? format(cell) : String(cell ?? '–');
 }
@@ -80,14 +84,18 @@ export function compare(one: Cell, other: Cell): number {
 }
 
 /** A command's table, formatted by the kinds of its columns. A click on a heading sorts by the raw values. */
-export function HintedTable({ label, table: { columns, rows }, buttons }: ViewProps) {
+export function HintedTable({ label, table, buttons }: ViewProps) {
+  const { columns, rows } = table;
   const [order, setOrder] = useState<{ column: number; sign: number }>();
   const sorted = useMemo(
     () => (order ? rows.toSorted((one, other) => order.sign * compare(one[order.column], other[order.column])) : rows), [rows, order]);
+  const total = useMemo(() => totalRow(table), [table]);
+  const items = useMemo(() => (total ? [...sorted, total] : sorted), [sorted, total]);
   const down = useContext(DownContext);
   const titles = columns.map(titleOf);
   const widths = columns.map((column, index) => {
-    const longest = Math.max(titles[index].length + 3, ...rows.slice(0, 200).map((row) => widthOf(textOf(row[index], column))));
+    const measured = [...rows.slice(0, 200), ...(total ? [total] : [])];
+    const longest = Math.max(titles[index].length + 3, ...measured.map((row) => widthOf(textOf(row[index], column))));
     const decoration = column.limits?.length || column.key === 'severity' ? 24 : 0;
     const mark = down.osds.size > 0 && rows.some((row) => namesDown(down, row[index], column.key)) ? 64 : 0;
     return `minmax(${8.5 * Math.min(40, longest) + decoration + mark}px, 1fr)`;
@@ -101,12 +109,14 @@ export function HintedTable({ label, table: { columns, rows }, buttons }: ViewPr
   ));
   return (
     <div style={{ '--columns': [...widths, buttons ? 'minmax(max-content, 1fr)' : ''].join(' ') }}>
-      <LongList label={label} heads={buttons ? [...heads, ACTIONS_HEAD] : heads} items={sorted} rowHeight={34} row={(row, index) => (
+      <LongList label={label} heads={buttons ? [...heads, ACTIONS_HEAD] : heads} items={items} rowHeight={34} row={(row, index) => (
         <div key={index} class="row" role="row">
           {columns.map((column, at) => (
-            <span role="cell" class={alignment(column)} title={String(row[at] ?? '')}><CellText cell={row[at]} column={column} /></span>
+            <span role="cell" class={alignment(column)} title={String(row[at] ?? '')}>
+              {row === total ? <b>{textOf(row[at], column)}</b> : <CellText cell={row[at]} column={column} />}
+            </span>
           ))}
-          {buttons && <span role="cell" class="right">{buttons(row)}</span>}
+          {buttons && <span role="cell" class="right">{row !== total && buttons(row)}</span>}
         </div>
       )} />
       {rows.length === 0 && <p class="faint">The table has no rows.</p>}

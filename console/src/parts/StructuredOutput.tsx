@@ -2,7 +2,7 @@ import type { ComponentChildren, FunctionComponent } from 'preact';
 import { useContext, useMemo } from 'preact/hooks';
 import type { Reply, Values } from '../api';
 import { limitsOf, RatiosContext, valueOf } from '../limits';
-import { isTable, type Cell, type Table } from '../outputModel';
+import { isTable, isTables, type Cell, type Table } from '../outputModel';
 import type { RowAction, Section, TableView } from '../pageModel';
 import { Bars } from './Bars';
 import { isFindings, NoteView, WrappedTable } from './Findings';
@@ -22,18 +22,35 @@ interface Props {
 
 interface TableProps extends Props { table: Table; View?: FunctionComponent<ViewProps> }
 
+const hasColumn = (table: Table, wanted: string) => table.columns.some(({ key }) => key === wanted);
+
+/** The error message if the section names a column that none of the tables has, or nothing. */
+function missingColumn({ columns, thresholds, actions = [] }: Props['section'], tables: Table[]): string {
+  const named = [...columns, ...thresholds.flatMap((threshold) => threshold.columns), ...actions.map(({ input }) => input).filter(Boolean)];
+  const missing = named.find((wanted) => !tables.some((table) => hasColumn(table, wanted)));
+  return missing ? `The page names the column '${missing}', which the command did not return.` : '';
+}
+
+/** The section's settings that concern one of several tables. */
+function sectionFor(table: Table, { columns, thresholds, actions = [] }: Props['section']): Props['section'] {
+  const isOwn = (key: string) => hasColumn(table, key);
+  return {
+    columns: columns.filter(isOwn),
+    thresholds: thresholds.map((one) => ({ ...one, columns: one.columns.filter(isOwn) })).filter((one) => one.columns.length > 0),
+    actions: actions.filter(({ input }) => !input || isOwn(input)),
+  };
+}
+
 function TableOutput({ label, view, View = VIEWS[view], section, table, rowButtons }: TableProps) {
   const { columns: keys, thresholds, actions = [] } = section;
   const ratios = useContext(RatiosContext);
   const shown = useMemo(() => {
     const { columns, rows } = withColumns(table, keys);
-    return { columns: columns.map((column) => ({ ...column, limits: limitsOf(column.key, thresholds, ratios) })), rows };
+    return { ...table, columns: columns.map((column) => ({ ...column, limits: limitsOf(column.key, thresholds, ratios) })), rows };
   }, [table, ratios.nearfull, ratios.full]);
   // Actions also use the columns that the section hides.
   const wholeRows = useMemo(() => new Map(shown.rows.map((row, index) => [row, table.rows[index]])), [shown]);
-  const named = [...keys, ...thresholds.flatMap(({ columns }) => columns), ...actions.map(({ input }) => input).filter(Boolean)];
-  const missing = named.find((wanted) => !table.columns.some(({ key }) => key === wanted));
-  const problem = missing ? `The page names the column '${missing}', which the command did not return.` : problemOf(view, shown);
+  const problem = missingColumn(section, [table]) || problemOf(view, shown);
   if (problem) {
     return <Problem text={problem} />;
   }
@@ -53,10 +70,32 @@ function TableOutput({ label, view, View = VIEWS[view], section, table, rowButto
   );
 }
 
+/** A section that names columns shows only the tables that have one of them. */
+function TitledTables({ tables, section, ...props }: Props & { tables: Table[] }) {
+  const problem = missingColumn(section, tables);
+  if (problem) {
+    return <Problem text={problem} />;
+  }
+  const shown = tables.filter((table) => section.columns.length === 0 || section.columns.some((key) => hasColumn(table, key)));
+  return (
+    <div class="findings">
+      {shown.map((table) => (
+        <div class="remark">
+          {table.title !== props.label && <h3>{table.title}</h3>}
+          <TableOutput {...props} label={table.title ?? props.label} table={table} section={sectionFor(table, section)} />
+        </div>
+      ))}
+    </div>
+  );
+}
+
 /** A reply in the format table-json. Findings bring their own views, and their list gets the section's actions. */
 export function StructuredOutput({ reply: { output, stdout, stderr }, ...props }: Props & { reply: Reply }) {
   if (isTable(output)) {
-    return <TableOutput table={output} {...props} />;
+    return output.title ? <TitledTables tables={[output]} {...props} /> : <TableOutput table={output} {...props} />;
+  }
+  if (isTables(output)) {
+    return <TitledTables tables={output.tables} {...props} />;
   }
   if (!isFindings(output)) {
     return <pre>{(stdout || stderr).slice(0, MAX_TEXT_LENGTH)}</pre>;

@@ -14,7 +14,7 @@ const BATCH_ROWS = 50;
 export function withColumns(table: Table, keys: string[]): Table {
   const indexes = keys.map((wanted) => table.columns.findIndex(({ key }) => key === wanted)).filter((index) => index >= 0);
   const pick = <T,>(items: T[]) => indexes.map((index) => items[index]);
-  return keys.length === 0 ? table : { columns: pick(table.columns), rows: table.rows.map(pick) };
+  return keys.length === 0 ? table : { ...table, columns: pick(table.columns), rows: table.rows.map(pick) };
 }
 
 /** Why the view cannot show the table, or nothing. */

@@ -6,7 +6,7 @@ import time
 from typing import Tuple, Union
 
 from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule, Option
-from mgrp import Column, Counter, Job, JobStep, Table, job, start_job
+from mgrp import Column, Counter, Job, JobStep, Table, Tables, job, start_job
 
 TIB = 1 << 40
 DAY = 86400
@@ -56,6 +56,12 @@ class Module(MgrModule):
             ["storage-rack1-01", 0.21, 2300 * DAY], ["storage-rack1-02", 0.6, 700 * DAY],
             ["storage-rack2-01", 0.92, 40 * DAY], [self.get_module_option("new_host"), None, None],
         ])
+
+    @CLIReadCommand("planner costs")
+    def costs(self) -> Tables:
+        """Show the cost of each rack, and the spare disks"""
+        racks = Table(["rack", Column("cost", "number", decimals=2, total=True)], [["r1", 1234.567], ["r2", 20]], title="Racks")
+        return Tables({"racks": racks, "spares": Table(["model", Column("count", "number")], [["hdd", 3]])})
 
     @CLIReadCommand("planner findings")
     def findings(self, host: str) -> Table:
