@@ -40,7 +40,7 @@ export class Table<const C extends TableColumns = TableColumns> {
 
 /** Several tables in one reply, by their keys in JSON: `new Tables({ ranks, pools })`. A table's default title is its key. */
 export class Tables {
-  constructor(tables: Readonly<Record<string, Table<any>>>);
+  constructor(tables: Readonly<Record<string, Pick<Table, 'columns' | 'rows'>>>);
   readonly tables: Readonly<Record<string, Table>>;
 }
 

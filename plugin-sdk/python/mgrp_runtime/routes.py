@@ -158,8 +158,10 @@ def _error_response(retval: int, message: str) -> Response:
 
 
 def _is_command_result(result: Any) -> bool:
-    types = (int, (str, bytes), str)
-    return isinstance(result, tuple) and len(result) == len(types) and all(map(isinstance, result, types))
+    if not isinstance(result, tuple) or len(result) != 3:
+        return False
+    retval, stdout, stderr = result
+    return isinstance(retval, int) and isinstance(stdout, (str, bytes)) and isinstance(stderr, str)
 
 
 def _to_response(result: Any) -> Response:

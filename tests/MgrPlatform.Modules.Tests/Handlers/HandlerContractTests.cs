@@ -109,6 +109,18 @@ public sealed partial class HandlerContractTests
         Assert.Equal(0, host.Status.Restarts);
     }
 
+    [Theory]
+    [InlineData("handlers_py", null, """200 [-2,"","no such tenant"]""", """400 {"error":"the request's body is not UTF-8"}""")]
+    [InlineData("handlers_js", "node", """200 {"retval":-2,"stderr":"no such tenant"}""", "200 K\uFFFD")]
+    public async Task A_route_of_level_0_8_keeps_its_responses(string module, string? engine, string error, string latin1)
+    {
+        await using var host = await HandlerHost.StartAsync(module, engine, level: "0.8");
+        await host.SelectAsync("error");
+
+        Assert.Equal(error, await host.CallAsync("route", "error"));
+        Assert.Equal(latin1, await host.CallAsync("post 4BF6 text/plain;charset=iso-8859-1", "text"));
+    }
+
     [Fact]
     public async Task A_caller_that_repeats_a_failing_command_cannot_fill_the_log()
     {

@@ -23,7 +23,7 @@ internal sealed class HandlerHost(TestModuleHost test, string module, HandlerHos
 
     private ModuleAgent Agent => test.Host.FindAgent(module)!;
 
-    public static async Task<HandlerHost> StartAsync(string module, string? engine)
+    public static async Task<HandlerHost> StartAsync(string module, string? engine, string level = "0.9")
     {
         if (engine == "node")
         {
@@ -35,11 +35,14 @@ internal sealed class HandlerHost(TestModuleHost test, string module, HandlerHos
             (plugins, backend) =>
             {
                 TestModules.Copy(module, plugins);
-                if (engine is not null)
+                TestModules.Place(module, plugins, "child", manifest =>
                 {
-                    TestModules.Place(module, plugins, "child", manifest => manifest["engine"] = engine);
-                }
-
+                    manifest["level"] = level;
+                    if (engine is not null)
+                    {
+                        manifest["engine"] = engine;
+                    }
+                });
                 _ = backend.SetOptionAsync($"mgr/{module}/command_deadline_s", $"{DeadlineSeconds}", Token);
                 backend.Enable(module);
             },

@@ -1,5 +1,5 @@
 // Schedules, metrics, routes, tables, secrets and documents: what must compile, and, marked, what must not.
-import { MgrModule, RouteResponse, Table, defineModule, type Mgr, type OsdMap } from 'mgrp';
+import { MgrModule, RouteResponse, Table, Tables, defineModule, type Mgr, type OsdMap } from 'mgrp';
 
 const anyManager = (mgr: Mgr): Date => mgr.now();
 
@@ -54,6 +54,8 @@ export default defineModule({
         const table = new Table({ osd: 'text', used: { kind: 'bytes', title: 'SPACE' }, seen: 'time' }, [{ osd: id, used: 1, seen: null }]);
         // @ts-expect-error bytes are a number
         table.add({ osd: 1, used: '1 KiB', seen: new Date() });
+        const costs = new Table({ osd: 'text', cost: { kind: 'number', decimals: 2, total: true } }, [], { title: 'Costs' });
+        JSON.stringify(new Tables({ table, costs }));
         // @ts-expect-error a column is missing
         table.add({ osd: 1, used: 1 });
         return table;
