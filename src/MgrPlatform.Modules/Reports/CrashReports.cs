@@ -36,6 +36,12 @@ internal sealed class CrashReports(
     /// <summary>From any thread.</summary>
     private void Add(string module, string caller, string traceback)
     {
+        // A failed module is retried for as long as it is enabled, and its failure has been reported.
+        if (modules.Find(module)?.Standing.ReportedFailure is not null && _reported.ContainsKey((module, caller)))
+        {
+            return;
+        }
+
         var now = env.Time.GetUtcNow();
         if (_waiting.Count >= MaxWaiting || now - _reported.GetValueOrDefault((module, caller)) < Silence)
         {

@@ -1,9 +1,12 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Text;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Interop.Tests.Clusters;
+using MgrPlatform.Modules.Storage;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
 using MgrPlatform.TestKit.Hosting;
@@ -67,6 +70,66 @@ public sealed class TravellingModuleTests : IAsyncDisposable
         {
             Assert.Contains("ValueError: serve broke\nhello 1.0.0 was restored and runs", run.Error, StringComparison.Ordinal);
             Assert.Equal((Errno.Invalid, "1.0.0"), (run.ExitCode, (await Cluster.AskAsync("hello", Token)).Trim()));
+        }
+    }
+
+    [Fact]
+    public async Task A_large_store_is_migrated_restored_and_migrated_again_although_the_manager_is_killed_in_each_step()
+    {
+        const string Step = """
+            def migrate_store(self, from_version):
+                    def move(pair): self.set_store('new/' + pair[0][4:], pair[1]); self.set_store(pair[0], None)
+                    with __import__('concurrent.futures').futures.ThreadPoolExecutor(32) as pool:
+                        list(pool.map(move, self.get_store_prefix('old/').items()))
+            """;
+        await StartClusterAsync(CephRelease.Pacific);
+        await StartAsync("a", "b");
+        var values = Enumerable.Range(0, 5000)
+            .ToDictionary(static day => $"old/{day:0000}", static day => Encoding.UTF8.GetBytes($"Zürich 😀 {day}"));
+        values["binary"] = [0xff, 0x00, 0xc3];
+        values["empty"] = [];
+        var original = new StoreExport("hello", 1, null, null, values).ToBytes();
+        await File.WriteAllBytesAsync(Path.Combine(Cluster.Folder, "data.json"), original, Token);
+        await Cluster.AskAsync($"module install -i {Package("1.0.0")}", Token);
+        var second = TestPackage.Make(
+            Cluster.Folder, "2.0.0", more: Step, fields: """ "store_version": 2, "capabilities": {"store": ["*"]} """);
+        var upgrade = $"module upgrade hello -i {Cluster.PathInside(Path.GetFileName(second))}"
+            + " --option log_level=info --option log_to_file=no";
+
+        Assert.Equal(original, await InterruptAsync($"module import hello -i {Cluster.PathInside("data.json")}", "old/0500", "1.0.0"));
+        var migrated = await InterruptAsync(upgrade, "new/0500", "2.0.0");
+        Assert.Equal("info", (await Cluster.AskAsync("config get mgr mgr/hello/log_level", Token)).Trim());
+        Assert.Equal(original, await InterruptAsync("module rollback hello --restore-data", "old/0500", "1.0.0"));
+        Assert.DoesNotContain("mgr/hello/", await Cluster.AskAsync("config dump", Token), StringComparison.Ordinal);
+        Assert.Equal(migrated, await ExportAsync("--copy 1"));
+        Assert.Equal(migrated, await InterruptAsync(upgrade, "new/0500", "2.0.0"));
+        Assert.Equal(5000, StoreExport.Parse(migrated).Values.Keys.Count(static key => key.StartsWith("new/", StringComparison.Ordinal)));
+
+        // The manager is killed when the command has written this key, which is early among its thousands of writes.
+        async Task<byte[]> InterruptAsync(string words, string key, string version)
+        {
+            var watch = Stopwatch.StartNew();
+            var step = Cluster.AskAsync(words, Token);
+            await Eventually.SeeAsync(
+                () => AskMonitorAsync($$"""{"prefix":"config-key get","key":"mgr/hello/{{key}}"}"""),
+                value => value.Length > 0 || step.IsCompleted,
+                $"{key} is stored",
+                Token);
+            Assert.False(step.IsCompleted, step.Exception?.Message);
+            var active = Client.Monitors.Maps.MgrMap!.ActiveName;
+            await KillAsync(active);
+            await StartAsync(active);
+            await step;
+            await Cluster.AskAsync("module wait hello --seconds 0", Token);
+            TestContext.Current.TestOutputHelper!.WriteLine($"{watch.Elapsed.TotalSeconds:0.0} s: {words}");
+            Assert.Equal(version, (await Cluster.AskAsync("hello", Token)).Trim());
+            return await ExportAsync("");
+        }
+
+        async Task<byte[]> ExportAsync(string arguments)
+        {
+            await Cluster.AskAsync($"module export hello -o {Cluster.PathInside("export.json")} {arguments}".Trim(), Token);
+            return await File.ReadAllBytesAsync(Path.Combine(Cluster.Folder, "export.json"), Token);
         }
     }
 
