@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
@@ -51,7 +52,17 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         // What is kept for one manager (set_localized_store) has its name before the key, and a manifest cannot know that.
         var own = $"{env.Backend.Identity.ManagerId}/";
         var named = key.StartsWith(own, StringComparison.Ordinal) ? key[own.Length..] : key;
-        return plugin.Capabilities.AllowsStoreKey(named) ? null : new($"write the key '{key}'", $"\"store\": [\"{named}\"]");
+        if (plugin.Capabilities.AllowsStoreKey(named))
+        {
+            return null;
+        }
+
+        var what = $"write the key '{key}'";
+        var pattern = StorePrefixes.ExplainPatternFor(plugin.Capabilities, named);
+        return new(what, $"\"store\": [\"{StorePrefixes.Suggest(named)}\"]")
+        {
+            Problem = pattern is null ? null : $"module '{plugin.Name}' may not {what}: in \"store\" of its plugin.json, {pattern}",
+        };
     }
 
     private static string ReadKey(JsonElement parameters) => Text(parameters, "key") is { Length: > 0 and <= 512 } key
@@ -100,7 +111,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         var value = OptionalText(parameters, "value");
         if (value?.Length > env.Options.Connection.MessageBytes / 4)
         {
-            throw new ModuleCallException(-Errno.TooLong, $"the value of '{key}' is too long");
+            throw TooLarge(-Errno.TooLong, key, value);
         }
 
         // A default in the new format would look like converted data to the migration. The constructor runs again after that.
@@ -110,7 +121,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             return CallPlan.Reply(default);
         }
 
-        Task WriteAsync()
+        async Task WriteAsync()
         {
             var stored = StoreKey.Of(caller.Agent.Name, key);
             if (env.Backend.Store.GetValueOrDefault(stored) != value)
@@ -123,7 +134,14 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
                 caller.LoadedState?.NoteOwnKey(stored, value);
             }
 
-            return env.Backend.SetStoreAsync(stored, value, CancellationToken.None);
+            try
+            {
+                await env.Backend.SetStoreAsync(stored, value, CancellationToken.None);
+            }
+            catch (ModuleCallException error) when (error.Errno == -Errno.FileTooBig)
+            {
+                throw TooLarge(error.Errno, key, value!); // The monitors' message names no key, and advises changing their option.
+            }
         }
 
         return new CallPlan.OwnWrite(WriteAsync);
@@ -152,6 +170,11 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
 
         caller.DroppedKeys[key] = true;
     }
+
+    private static ModuleCallException TooLarge(int errno, string key, string value) => new(
+        errno,
+        $"the value of '{key}' is too long: it has {Encoding.UTF8.GetByteCount(value)} bytes, and the default limit is 64 KiB; "
+            + "split it over several keys");
 
     private CallPlan PlanOptionChange(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {

@@ -41,7 +41,7 @@ public sealed record LoadResult(string? Problem)
         // An unknown name grants nothing. If the module requires other modules, a command may belong to one of them.
         var commands = plugin.Capabilities.Commands.Select(CommandNames.FindUnknown).OfType<UnknownCommand>().ToLookup(
             unknown => unknown.IsMisspelled && plugin.Manifest?.Requires.Modules is not [_, ..], static unknown => unknown.Message);
-        ImmutableArray<string> notes = [.. commands[false].Select(InManifest)];
+        ImmutableArray<string> notes = [.. commands[false].Concat(StorePrefixes.FindPatterns(plugin.Capabilities)).Select(InManifest)];
         if (plugin.Origin == PluginOrigin.WorkingCopy && FolderTrust.FindProblem(plugin.Folder) is { } distrust)
         {
             notes = notes.Add($"a real cluster would refuse this directory: {distrust}");

@@ -46,6 +46,19 @@ public sealed class TestClusterTests
     }
 
     [Fact]
+    public async Task The_error_for_a_value_above_the_monitors_limit_names_its_key_and_its_size()
+    {
+        const string Command = "\n    @CLIReadCommand('grow')\n    def grow(self): self.set_store('samples', 'ü' * 40000)";
+        File.AppendAllText(Path.Combine(_folder, "module.py"), Command);
+        await using var cluster = await Cluster.StartAsync(_folder);
+
+        var error = await Assert.ThrowsAsync<ClusterException>(() => cluster.CephAsync("grow"));
+
+        Assert.Contains("the value of 'samples' is too long: it has 80000 bytes", error.Message, StringComparison.Ordinal);
+        Assert.Contains("split it over several keys", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_test_runs_the_migration_step_by_removing_the_version_and_reloading()
     {
         const string Step = "\n    def migrate_store(self, old): self.set_store('new', self.get_store('old'))";
