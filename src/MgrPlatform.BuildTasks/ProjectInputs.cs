@@ -46,7 +46,7 @@ internal sealed class ProjectInputs
             .. Lines("input", _project.GetItems("EmbeddedResource").SelectMany(FindNamingSource)),
 
             // A target of the author may write these files. If they were watched, each build would start the next.
-            .. Lines(unknown.Count == 0 ? "input" : "state", [.. probed, .. FindItemFiles()]),
+            .. Lines(unknown.Count == 0 ? "input" : "state", [.. probed, .. FindItemFiles(), .. FindLinkedResources()]),
             .. Lines("state", Ancestors().Select(static directory => Path.Combine(directory, ".git/logs/HEAD"))),
             .. Lines("data", _project.Items.Where(IsData).Select(static item => item.EvaluatedInclude)),
             .. Lines("wildcard", FindWildcards().Select(Simplify)),
@@ -95,6 +95,9 @@ internal sealed class ProjectInputs
         where item.ItemType != "Compile" && !IsData(item) && _own.Contains(item.Xml.ContainingProject)
         where File.Exists(FullPath(item.EvaluatedInclude))
         select item.EvaluatedInclude;
+
+    private IEnumerable<string> FindLinkedResources() =>
+        _project.GetItems("EmbeddedResource").SelectMany(static resource => ResxLinks.Find(resource.GetMetadataValue("FullPath")));
 
     private IEnumerable<string> FindWildcards()
     {

@@ -10,6 +10,9 @@ public sealed partial class SourceBuildTests
 {
     private const string Library = "../my library";
 
+    /// <summary>The analyzer CA2200 warns about this statement.</summary>
+    private const string Rethrow = "try { Console.Out.Flush(); } catch (Exception error) { throw error; }";
+
     private const string LibraryProject =
         """<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup></Project>""";
 
@@ -20,9 +23,10 @@ public sealed partial class SourceBuildTests
     {
         await using var test = await StartAsync();
 
-        test.WriteFile("probe", "The module.cs", Module("two", "int unused;"));
+        test.WriteFile("probe", "The module.cs", Module("two", $"int unused; {Rethrow}"));
         await ExpectAsync(test, "two a", builds: 1);
         Assert.Contains("warning CS0168", test.Logs("probe"), StringComparison.Ordinal);
+        Assert.DoesNotContain("CA2200", test.Logs("probe"), StringComparison.Ordinal); // The analyzers are skipped.
 
         // A constant is copied into the module, which must therefore be compiled too.
         test.WriteFile(Library, "Words.cs", Words("b"));
@@ -104,6 +108,42 @@ public sealed partial class SourceBuildTests
 
         Assert.Contains("count.txt has changed during each", status.ReloadProblem, StringComparison.Ordinal);
         await ExpectAsync(test, "one a", builds: 4);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task An_analyzer_that_fails_MSBuild_also_fails_the_compiler_alone()
+    {
+        await using var test = await StartAsync("<PropertyGroup><WarningsAsErrors>CA2200</WarningsAsErrors></PropertyGroup>");
+
+        test.WriteFile("probe", "The module.cs", Module("two", Rethrow));
+
+        await Eventually.SeeAsync(() => test.Logs("probe"), log => log.Contains("error CA2200", StringComparison.Ordinal), "error", Token);
+        await ExpectAsync(test, "one a", builds: 1);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_file_outside_the_plugin_that_a_resx_file_links_is_watched()
+    {
+        const string Link = """
+            <root><data name="Text" type="System.Resources.ResXFileRef, System.Windows.Forms">
+              <value>..\..\texts\linked.txt;System.String, mscorlib, Version=4.0.0.0;utf-8</value>
+            </data></root>
+            """;
+        const string Read = """
+            if (new System.Resources.ResourceManager("probe.Texts", GetType().Assembly).GetString("Text") is { } text) return text;
+            """;
+        await using var test = await StartAsync();
+        test.WriteFile("../texts", "linked.txt", "first");
+        test.WriteFile("probe", "Texts.resx", Link);
+        await Eventually.SeeAsync(() => test.Logs("probe"), log => log.Split("built in").Length == 3, "the second build", Token);
+        test.WriteFile("probe", "The module.cs", Module("two", Read));
+        await ExpectAsync(test, "first", builds: 2);
+
+        test.WriteFile("../texts", "linked.txt", "second");
+
+        await ExpectAsync(test, "second", builds: 3);
     }
 
     private static string BeforeBuild(string command) =>

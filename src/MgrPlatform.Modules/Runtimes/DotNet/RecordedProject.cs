@@ -80,8 +80,8 @@ internal sealed class RecordedProject
             lines.Add($"/doc:\"{documentation}\"");
         }
 
-        // Analyzers take several times as long as the compilation, so they run only if their warnings fail the build.
-        if (!Arguments.Contains("/warnaserror+"))
+        // Analyzers take several times as long as the compilation, so they run only if they can fail the build.
+        if (!AnalyzerErrors.ArePossible(Arguments, Directory))
         {
             lines.Add("/skipanalyzers+");
         }
