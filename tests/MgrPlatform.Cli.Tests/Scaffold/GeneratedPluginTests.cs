@@ -81,6 +81,20 @@ public sealed class GeneratedPluginTests
     }
 
     [Fact]
+    [Trait("tier", "slow")]
+    public async Task The_dotnet_tests_of_a_fresh_clone_name_the_command_that_creates_the_SDK()
+    {
+        PluginScaffold.Write(_folder, "dotnet", SdkDirectory.Of("dotnet"));
+        Directory.Delete(Path.Combine(_folder, ".sdk"), recursive: true);
+
+        var run = await ToolRun.RunAsync(_folder, "dotnet", "test");
+
+        Assert.NotEqual(0, run.ExitCode);
+        Assert.Contains($"run: mgrp module sdk \"{_folder}/\"", run.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("NU1201", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Trait("matrix", "full")]
     public async Task The_dotnet_tests_pass()
     {
