@@ -4,142 +4,182 @@ import errno
 import json
 import sys
 import unittest
-from datetime import datetime, timezone
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 PLUGIN = Path(__file__).resolve().parent.parent
 # `mgrp module sdk` creates .sdk in a copy of this directory. In the repository, the SDK is two levels up.
-sys.path += [str(PLUGIN / ".sdk"), str(PLUGIN.parent.parent / "python")]
+sys.path += [str(PLUGIN), str(PLUGIN / ".sdk"), str(PLUGIN.parent.parent / "python")]
 
-from mgr_testing import FakeCluster  # noqa: E402
+from mgrp_cluster import Cluster, ClusterError  # noqa: E402
+from windows import FLAGS, Window  # noqa: E402
+
+NAME = "maintenance_window"
+CHECK = "MAINTENANCE_WINDOW_OPEN"
+FRIDAY = 4
 
 
-def utc(text):
+def utc(text: str) -> datetime:
     return datetime.fromisoformat(text).replace(tzinfo=timezone.utc)
 
 
+def flags_of(cluster: Cluster) -> set[str]:
+    return set(cluster.json("osd dump")["flags"].split(",")) & set(FLAGS)
+
+
 class MaintenanceWindow(unittest.TestCase):
-    def setUp(self):
-        self.flags = set()
-        self.map_lags = False
-        self.cluster = FakeCluster(strict=True, now=utc("2026-03-20T12:00"), commands={  # a Friday
-            "osd set": lambda cmd: self.change(self.flags | {cmd["key"]}),
-            "osd unset": lambda cmd: self.change(self.flags - {cmd["key"]}),
-            "osd dump": lambda cmd: (0, json.dumps(self.osd_map()), ""),
-        })
-        self.change(set())
-        self.module = self.cluster.load(PLUGIN)
-        self.module.set_option("interval", "10m")
+    """The tests share a cluster. Each starts on a Friday at noon, with an empty store and no flags."""
 
-    def osd_map(self):
-        return {"flags": ",".join(["sortbitwise", *self.flags])}
+    cluster: Cluster
+    now = utc("2026-01-01T00:00")
 
-    def change(self, flags):
-        self.flags = flags
-        if not self.map_lags:
-            self.cluster.set_document("osd_map", self.osd_map())
-        return 0, "", ""
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.cluster = Cluster(PLUGIN)
+        cls.addClassCleanup(cls.cluster.close)
 
-    def add_saturday(self, **arguments):
-        return self.module.command("maintenance add", **{"name": "patching", "days": "sat", "at": "02:00", "duration": "4h", **arguments})
+    def setUp(self) -> None:
+        self.cluster.ceph(f"mgr module disable {NAME}")
+        self.cluster.ceph(f"module purge {NAME} --yes-i-really-mean-it")
+        for flag in self.flags():
+            self.cluster.ceph(f"osd unset {flag}")
+        friday = self.now + timedelta(days=(FRIDAY - self.now.weekday()) % 7 or 7)
+        self.advance((friday.replace(hour=12, minute=0) - self.now) // timedelta(minutes=1))
+        self.set_interval("1h")
+        self.cluster.ceph(f"mgr module enable {NAME}")
 
-    def test_a_weekly_window_opens_and_closes(self):
-        self.module.command("maintenance add", name="patching", days="sat", at="02:00", duration="4h")
-        self.cluster.advance("13h50m")
-        self.assertEqual(set(), self.flags)
-        self.cluster.advance("10m")
-        self.assertEqual({"noout"}, self.flags)
-        self.assertEqual(1, self.module.metric("open"))
-        self.assertTrue(self.module.route("GET", "/status").json()["open"])
-        self.cluster.advance("4h")
-        self.assertEqual(set(), self.flags)
+    def advance(self, minutes: int = 0, hours: int = 0) -> None:
+        minutes += 60 * hours
+        MaintenanceWindow.now += timedelta(minutes=minutes)
+        self.cluster.advance(f"{minutes}m")
 
-    def test_each_week_sets_and_clears_once(self):
+    def set_interval(self, interval: str) -> None:
+        self.cluster.ceph(f"config set mgr mgr/{NAME}/interval {interval}")
+
+    def flags(self) -> set[str]:
+        return flags_of(self.cluster)
+
+    def store(self) -> list[str]:
+        return [key.removeprefix(f"mgr/{NAME}/") for key in self.cluster.json(f"config-key dump mgr/{NAME}/")]
+
+    def changes(self) -> list[tuple[str, str]]:
+        return [(action["command"], action["result"]) for action in self.cluster.json(f"module actions {NAME}")]
+
+    def add_saturday(self, **arguments: str) -> None:
+        defaults = {"name": "patching", "days": "sat", "at": "02:00", "duration": "4h", "flags": "noout", "timezone": "UTC"}
+        self.cluster.ceph("maintenance add " + " ".join({**defaults, **arguments}.values()))
+
+    def test_a_weekly_window_opens_and_closes(self) -> None:
         self.add_saturday()
-        self.cluster.advance("2w")
-        changes = [sent["cmd"]["prefix"] for sent in self.cluster.sent if sent["cmd"]["prefix"] != "osd dump"]
-        self.assertEqual(["osd set", "osd unset"] * 2, changes)
+        self.advance(hours=13, minutes=50)
+        self.assertEqual(set(), self.flags())
+        self.advance(minutes=10)
+        self.assertEqual({"noout"}, self.flags())
+        self.assertEqual(1, self.cluster.metric("open"))
+        self.assertTrue(json.loads(self.cluster.request("GET", "/status").text)["open"])
+        self.advance(hours=4)
+        self.assertEqual(set(), self.flags())
 
-    def test_a_flag_that_was_already_set_stays_even_if_the_managers_map_lags(self):
-        self.map_lags = True
-        self.change({"noout"})
-        self.module.command("maintenance start", duration="1h", flags="noout,norebalance")
-        self.assertEqual({"noout", "norebalance"}, self.flags)
-        self.cluster.advance("1h")
-        self.assertEqual({"noout"}, self.flags)
+    def test_each_week_sets_and_clears_once(self) -> None:
+        self.set_interval("1d")
+        self.add_saturday(duration="2d")
+        self.advance(hours=14 * 24)
+        self.assertEqual([("osd set key=noout", "ok"), ("osd unset key=noout", "ok")] * 2, self.changes())
 
-    def test_overlapping_windows_keep_a_flag_until_the_last_one_closes(self):
-        self.add_saturday(flags="noout,noscrub")
-        self.module.command("maintenance start", duration="15h", flags="noout,norebalance")
-        self.cluster.advance("15h")
-        self.assertEqual({"noout", "noscrub"}, self.flags)
-        self.cluster.advance("3h")
-        self.assertEqual(set(), self.flags)
+    def test_overlapping_windows_keep_a_flag_until_the_last_one_closes(self) -> None:
+        self.add_saturday(days="fri", at="13:00", duration="2h", flags="noout,noscrub")
+        self.cluster.ceph("maintenance start 2h noout,norebalance")
+        self.advance(hours=2)
+        self.assertEqual({"noout", "noscrub"}, self.flags())
+        self.advance(hours=1)
+        self.assertEqual(set(), self.flags())
 
-    def test_a_reload_or_failover_keeps_the_flags_and_the_next_run_clears_them(self):
-        for reason in ("reload", "failover", "exit"):
+    def test_a_reload_or_failover_keeps_the_flags_and_the_next_run_clears_them(self) -> None:
+        def restart_manager() -> None:
+            active = self.cluster.get("mgr_map")["active_name"]
+            self.cluster.prompt(f"stop mgr.{active}")
+            self.cluster.prompt(f"start mgr.{active}")
+
+        for reason, replace_run in [("reload", lambda: self.cluster.ceph(f"module reload {NAME}")),
+                                    ("failover", self.cluster.failover), ("exit", restart_manager)]:
             with self.subTest(reason):
-                self.module.command("maintenance start", duration="1h")
-                self.module.stop(reason)
-                self.cluster.advance("2h")  # the window closes while no manager is active
-                self.assertEqual({"noout"}, self.flags)
-                self.module = self.cluster.load(PLUGIN)
-                self.cluster.advance(0)
-                self.assertEqual(set(), self.flags)
+                self.cluster.ceph("maintenance start 1h")
+                replace_run()
+                self.assertEqual({"noout"}, self.flags())
+                self.advance(hours=1)
+                self.assertEqual(set(), self.flags())
 
-    def test_a_crash_right_after_setting_a_flag_does_not_orphan_it(self):
-        def set_and_crash(cmd):
-            self.change({cmd["key"]})
-            raise SystemExit
+    def test_a_flag_is_not_orphaned_if_its_run_never_learns_that_it_was_set(self) -> None:
+        # A supplied reply stays for all tests, so no other test uses this flag.
+        self.cluster.set_reply({"prefix": "osd set", "key": "nosnaptrim"}, errno=errno.ETIMEDOUT, message="no reply")
+        with self.assertRaisesRegex(ClusterError, "no reply"):
+            self.cluster.ceph("maintenance start 1h nosnaptrim")
+        self.cluster.ceph("osd set nosnaptrim")
+        self.cluster.ceph(f"module reload {NAME}")
+        self.advance(hours=1)
+        self.assertEqual(set(), self.flags())
 
-        self.cluster.commands["osd set"] = set_and_crash
-        with self.assertRaises(SystemExit):
-            self.module.command("maintenance start", duration="1h")
-        self.cluster.load(PLUGIN)
-        self.cluster.advance("1h")
-        self.assertEqual(set(), self.flags)
+    def test_a_flag_that_cannot_be_cleared_fails_the_schedule_and_is_retried(self) -> None:
+        unset = {"prefix": "osd unset", "key": "noin"}  # No other test uses this flag.
+        self.cluster.ceph("maintenance start 1h noin")
+        self.cluster.set_reply(unset, errno=errno.ETIMEDOUT, message="no quorum")
+        with self.assertRaisesRegex(ClusterError, "no quorum"):
+            self.advance(hours=1)
+        self.cluster.set_reply(unset)
+        self.advance(hours=1)
+        self.assertEqual([("osd unset key=noin", "failed"), ("osd unset key=noin", "ok")], self.changes()[1:])
+        self.assertNotIn("owned/noin", self.store())
 
-    def test_a_flag_that_cannot_be_cleared_fails_the_schedule_and_is_retried(self):
-        self.module.command("maintenance start", duration="1h")
-        unset, self.cluster.commands["osd unset"] = self.cluster.commands["osd unset"], (-errno.ETIMEDOUT, "", "no quorum")
-        with self.assertRaisesRegex(RuntimeError, "no quorum"):
-            self.cluster.advance("1h")
-        self.cluster.commands["osd unset"] = unset
-        self.cluster.advance("10m")
-        self.assertEqual(set(), self.flags)
+    def test_disabling_clears_only_its_own_flags(self) -> None:
+        self.cluster.ceph("osd set noscrub")
+        self.cluster.ceph("maintenance start 1h noout,noscrub")
+        self.cluster.ceph(f"mgr module disable {NAME}")
+        self.assertEqual({"noscrub"}, self.flags())
 
-    def test_disabling_clears_only_its_own_flags(self):
-        self.change({"noscrub"})
-        self.module.command("maintenance start", duration="1h", flags="noout,noscrub")
-        self.module.stop("disable")
-        self.assertEqual({"noscrub"}, self.flags)
+    def test_stop_closes_a_weekly_window_until_next_week(self) -> None:
+        opens = self.now + timedelta(hours=1)
+        self.add_saturday(days="fri", at="13:00")
+        self.advance(hours=2)
+        [detail] = self.cluster.json("health detail")["checks"][CHECK]["detail"]
+        self.assertIn(f"until {opens:%Y-%m-%d} 17:00 UTC", detail["message"])
+        self.cluster.ceph("maintenance stop")
+        self.advance(hours=1)
+        self.assertEqual(set(), self.flags())
+        self.assertNotIn(CHECK, self.cluster.json("health")["checks"])
+        [row] = self.cluster.json("maintenance ls")
+        self.assertEqual((opens + timedelta(weeks=1)).timestamp(), row["opens"])
 
-    def test_stop_closes_a_weekly_window_until_next_week(self):
-        self.add_saturday()
-        self.cluster.advance("15h")
-        self.assertIn("until 2026-03-21 06:00 UTC", self.cluster.health["MAINTENANCE_WINDOW_OPEN"]["detail"][0])
-        self.module.command("maintenance stop")
-        self.cluster.advance("1h")
-        self.assertEqual((set(), {}), (self.flags, self.cluster.health))
-        self.assertEqual(utc("2026-03-28T02:00").timestamp(), self.module.table("maintenance ls")[0]["opens"])
-
-    def test_removing_an_open_window_closes_it(self):
+    def test_removing_an_open_window_closes_it(self) -> None:
         self.add_saturday(days="daily", at="11:00")
-        self.assertEqual({"noout"}, self.flags)
-        self.module.command("maintenance rm", name="patching")
-        self.assertEqual((set(), []), (self.flags, self.module.table("maintenance ls")))
+        self.assertEqual({"noout"}, self.flags())
+        self.cluster.ceph("maintenance rm patching")
+        self.assertEqual((set(), []), (self.flags(), self.cluster.json("maintenance ls")))
 
-    def test_a_window_keeps_its_length_when_the_clocks_change(self):
-        self.add_saturday(days="sun", at="1:00", timezone="Europe/Berlin")
-        self.cluster.advance("3d")
-        [row] = self.module.table("maintenance ls")
-        self.assertEqual((utc("2026-03-29T00:00").timestamp(), utc("2026-03-29T04:00").timestamp()), (row["opens"], row["closes"]))
-
-    def test_an_invalid_argument_is_named_and_nothing_is_stored(self):
+    def test_an_invalid_argument_is_named_and_nothing_is_stored(self) -> None:
         for name, value in [("name", "a/b"), ("name", "manual"), ("days", "caturday"), ("at", "25:00"), ("duration", "4"),
                             ("duration", "8d"), ("flags", "pause"), ("timezone", "Mars/Olympus"), ("timezone", "../x")]:
             with self.subTest(value):
-                result = self.add_saturday(**{name: value})
-                self.assertEqual(-errno.EINVAL, result.retval)
-                self.assertIn(value, result.stderr)
-        self.assertEqual({}, self.cluster.store)
+                with self.assertRaises(ClusterError) as raised:
+                    self.add_saturday(**{name: value})
+                self.assertEqual(errno.EINVAL, raised.exception.errno)
+                self.assertIn(value, str(raised.exception))
+        self.assertEqual([], self.store())
+
+
+class LaggingMap(unittest.TestCase):
+    """A replaced document stays replaced, so this test has its own cluster."""
+
+    def test_a_flag_that_was_already_set_stays_even_if_the_managers_map_lags(self) -> None:
+        with Cluster(PLUGIN, options={"interval": "1h"}) as cluster:
+            cluster.set_document("osd_map", cluster.get("osd_map"))
+            cluster.ceph("osd set noout")
+            cluster.ceph("maintenance start 1h noout,norebalance")
+            self.assertEqual({"noout", "norebalance"}, flags_of(cluster))
+            cluster.advance("1h")
+            self.assertEqual({"noout"}, flags_of(cluster))
+
+
+class Calendar(unittest.TestCase):
+    def test_a_window_keeps_its_length_when_the_clocks_change(self) -> None:
+        window = Window.weekly("sun", "1:00", "4h", "noout", "Europe/Berlin")
+        self.assertEqual((utc("2026-03-29T00:00"), utc("2026-03-29T04:00")), window.period(utc("2026-03-23T12:00")))
