@@ -335,7 +335,7 @@ class _Direct:
     def __init__(self, cluster: FakeCluster, manifest: Optional[Manifest] = None):
         self._cluster = cluster
         self._manifest = manifest
-        self.sockets = KeptSockets(self.request, self.notify)
+        self.sockets = KeptSockets(self.request)
 
     def request(self, method: str, params: Any, timeout: float = 0) -> Any:
         try:

@@ -115,6 +115,14 @@ public static class ProcessTable
         return files;
     }
 
+    /// <summary>The start of what a descriptor refers to, such as <c>socket:[123]</c>. Null if it is closed or hidden.</summary>
+    internal static string? LinkTarget(int processId, int descriptor)
+    {
+        Span<byte> buffer = stackalloc byte[64];
+        var length = (int)Libc.ReadLink($"/proc/{processId}/fd/{descriptor}", buffer, buffer.Length);
+        return length > 0 ? Encoding.UTF8.GetString(buffer[..length]) : null;
+    }
+
     private static ProcessStat? ReadStat(string path)
     {
         Span<byte> buffer = stackalloc byte[StatLength];

@@ -10,6 +10,8 @@ public sealed class SharedListener : IDisposable
     private const int NonBlocking = 0x800; // O_NONBLOCK
 
     private readonly Socket _socket;
+    private readonly string? _linkTarget;
+    private (int Process, int Descriptor) _lastFound;
 
     /// <exception cref="SocketException">The address cannot be used.</exception>
     public SharedListener(IPEndPoint endPoint)
@@ -25,6 +27,7 @@ public sealed class SharedListener : IDisposable
             _socket.Bind(endPoint);
             _socket.Listen();
             EndPoint = (IPEndPoint)_socket.LocalEndPoint!;
+            _linkTarget = ProcessTable.LinkTarget(Environment.ProcessId, OwnDescriptor);
         }
         catch
         {
@@ -37,6 +40,42 @@ public sealed class SharedListener : IDisposable
 
     /// <summary>False after any process has called <c>shutdown</c> on it.</summary>
     public bool IsListening => _socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.AcceptConnection) is not 0;
+
+    private int OwnDescriptor => (int)_socket.SafeHandle.DangerousGetHandle();
+
+    /// <summary>Whether one of the processes has a descriptor of the socket, other than this object's. Not thread-safe.</summary>
+    /// <returns>Null if there is no process to ask, or /proc hides the descriptors of one.</returns>
+    public bool? IsOpenIn(IReadOnlyCollection<int> processIds)
+    {
+        if (_linkTarget is null || processIds.Count == 0)
+        {
+            return null;
+        }
+
+        // A server can have thousands of descriptors, and its listening one rarely moves.
+        if (processIds.Contains(_lastFound.Process) && ProcessTable.LinkTarget(_lastFound.Process, _lastFound.Descriptor) == _linkTarget)
+        {
+            return true;
+        }
+
+        return processIds.Aggregate((bool?)false, (found, id) => found == true ? true : found | IsOpenIn(id));
+    }
+
+    /// <summary>A server's own call of <c>listen</c> shortens the queue of waiting clients for every process.</summary>
+    public void RestoreBacklog()
+    {
+        try
+        {
+            if (IsListening)
+            {
+                _socket.Listen();
+            }
+        }
+        catch (SocketException)
+        {
+            // Another process has just shut it down, so no client waits.
+        }
+    }
 
     /// <summary>The descriptor for the next process. It is non-blocking, whatever the previous process has set.</summary>
     public SafeSocketHandle Share()
@@ -58,5 +97,23 @@ public sealed class SharedListener : IDisposable
         }
 
         _socket.Dispose();
+    }
+
+    private bool? IsOpenIn(int processId)
+    {
+        var isReadable = false;
+        foreach (var descriptor in ProcessTable.Numbers($"/proc/{processId}/fd"))
+        {
+            var target = ProcessTable.LinkTarget(processId, descriptor);
+            if (target == _linkTarget && (processId, descriptor) != (Environment.ProcessId, OwnDescriptor))
+            {
+                _lastFound = (processId, descriptor);
+                return true;
+            }
+
+            isReadable |= target is not null;
+        }
+
+        return isReadable || ProcessTable.Stat(processId) is null or { HasExited: true } ? false : null;
     }
 }

@@ -58,8 +58,7 @@ internal sealed class DrainingTransport(Socket socket) : IConnectionListenerFact
 
     public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
-        // Kestrel calls 'listen' again, and its default would shorten the queue in which clients wait for the next run.
-        var options = new SocketTransportOptions { CreateBoundListenSocket = _ => socket, Backlog = int.MaxValue };
+        var options = new SocketTransportOptions { CreateBoundListenSocket = _ => socket };
         _listener = await new SocketTransportFactory(Options.Create(options), NullLoggerFactory.Instance)
             .BindAsync(endpoint, cancellationToken);
         _isAccepting = true;

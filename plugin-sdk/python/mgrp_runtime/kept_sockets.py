@@ -15,25 +15,13 @@ if TYPE_CHECKING:
     from typing import Any, Callable
 
 
-class _KeptSocket(socket.socket):
-    """Reports its `close`, because the host cannot see whether a run still accepts on a socket."""
-
-    on_close: Callable[[socket.socket], None] | None = None
-
-    def close(self) -> None:
-        super().close()
-        if self.on_close is not None:
-            self.on_close(self)
-
-
 class KeptSockets:
-    def __init__(self, request: Callable[[str, Any], Any], notify: Callable[[str, Any], None]) -> None:
+    def __init__(self, request: Callable[[str, Any], Any]) -> None:
         self._request = request
-        self._notify = notify
         self._turn = threading.Lock()  # One call at a time, because a descriptor does not name the response that it belongs to.
         self._received: int | None = None
-        self._open: dict[socket.socket, int] = {}
-        self._pid = os.getpid()
+        self._open: list[socket.socket] = []  # A module may keep only the `fileno()`, which garbage collection would close.
+        self._files: set[tuple[int, int]] = set()
 
     def listen(self, address: str, port: int) -> socket.socket:
         address = _resolve(address)
@@ -46,12 +34,12 @@ class KeptSockets:
         if reply.get("runner_binds"):
             descriptor = _bind(address, port)
         if descriptor is None:
-            self._notify("listener_closed", {"id": reply["id"]})
             raise OSError(errno.EMFILE, "cannot receive the listening socket: too many open files")
-        sock = _KeptSocket(fileno=descriptor)
+        sock = socket.socket(fileno=descriptor)
         sock.settimeout(socket.getdefaulttimeout())  # As for a new socket. It arrives non-blocking.
-        sock.on_close = self._on_close
-        self._open[sock] = reply["id"]
+        with self._turn:
+            self._open = [earlier for earlier in self._open if earlier.fileno() >= 0] + [sock]
+        self._files.add(_file_of(descriptor))
         return sock
 
     def receive(self, descriptor: int) -> None:
@@ -65,15 +53,19 @@ class KeptSockets:
 
         Each descriptor is pointed at a socket that never becomes readable, because a server would spin on a closed one.
         """
-        for sock in list(self._open):
-            with suppress(OSError), socket.socket(sock.family, socket.SOCK_DGRAM) as silent:
-                os.dup2(silent.fileno(), sock.fileno(), inheritable=False)
+        files, self._files = self._files, set()
+        with suppress(OSError):
+            # The module may have copied or wrapped its socket, so the descriptors are found by the file that they refer to.
+            for descriptor in map(int, os.listdir("/proc/self/fd") if files else []):
+                with suppress(OSError):
+                    if _file_of(descriptor) in files:
+                        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as silent:
+                            os.dup2(silent.fileno(), descriptor, inheritable=False)
 
-    def _on_close(self, sock: socket.socket) -> None:
-        number = self._open.pop(sock, None)
-        if number is not None and os.getpid() == self._pid:  # A forked child closes only its own copy.
-            with suppress(HostError):
-                self._notify("listener_closed", {"id": number})
+
+def _file_of(descriptor: int) -> tuple[int, int]:
+    status = os.fstat(descriptor)
+    return status.st_dev, status.st_ino
 
 
 def _resolve(address: str) -> str:

@@ -82,7 +82,7 @@ class Connection:
         self._reader = 0
         self.message_bytes = MESSAGE_BYTES
         self.message_dir: "Optional[str]" = None
-        self.sockets = KeptSockets(self.request, self.notify)
+        self.sockets = KeptSockets(self.request)
 
     # -- towards the host
 

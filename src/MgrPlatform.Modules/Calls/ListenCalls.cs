@@ -12,15 +12,20 @@ using static MgrPlatform.Modules.Basics.CallParameters;
 namespace MgrPlatform.Modules.Calls;
 
 /// <summary>Checks a module's request for a listening socket, and takes the socket from its <see cref="KeptPorts"/>.</summary>
-internal sealed class ListenCalls : IHostFeature
+internal sealed class ListenCalls(ModuleDirectory modules) : IHostFeature
 {
     public void Register(FeatureRegistry registry)
     {
         registry.Calls.Add(
             "listen", CallEffect.Connection, Needs.KeepPorts,
             static (caller, parameters, _) => new ValueTask<RpcReply>(Listen(caller, parameters)));
-        registry.Notifications.Add(
-            "listener_closed", static (caller, parameters) => caller.Agent.Ports.Release(caller, Number(parameters, "id")));
+        registry.AddStep("ports", () =>
+        {
+            foreach (var agent in modules.All)
+            {
+                agent.Ports.Poll();
+            }
+        });
     }
 
     private static RpcReply Listen(ModuleCalls caller, JsonElement parameters)
@@ -41,7 +46,7 @@ internal sealed class ListenCalls : IHostFeature
 
         try
         {
-            var (id, descriptor) = caller.Agent.Ports.Take(caller, endPoint);
+            var (id, descriptor) = caller.Agent.Ports.Take(caller, run.Runner, endPoint);
             return new RpcReply(writer => writer.WriteNumber("id", id)) { Descriptor = descriptor };
         }
         catch (SocketException error)

@@ -100,7 +100,7 @@ public static class HostServices
         .AddScoped(static s => new ReaderKeys(s.Get<HostEnvironment>(), s.Get<RunFolder>()))
         .AddFeature(static s => new RadosCalls(
             s.Get<HostEnvironment>(), s.Get<ModuleClients>(), s.Get<ModuleModes>(), s.Get<ReaderKeys>(), s.Get<RunFolder>()))
-        .AddFeature(static _ => new ListenCalls())
+        .AddFeature(static s => new ListenCalls(s.Get<ModuleDirectory>()))
         .AddFeature(static _ => new TemplateCall());
 
     private static IServiceCollection AddActions(this IServiceCollection services) => services

@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
@@ -11,8 +12,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>
-/// The listening sockets of one module, which outlive its runs. A socket is <i>unused</i> while no run accepts on it. Clients then wait
-/// in the kernel's queue, so an unused socket is closed as soon as no run is expected to take it. Thread-safe.
+/// The listening sockets of one module, which outlive its runs. A socket is <i>unused</i> while no process of a run has a descriptor
+/// of it. Clients then wait in the kernel's queue, so an unused socket is closed as soon as no run is expected to take it. Thread-safe.
 /// </summary>
 internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposable
 {
@@ -49,7 +50,7 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
     }
 
     /// <exception cref="SocketException">The address cannot be used.</exception>
-    public (long Id, SafeHandle Descriptor) Take(ModuleCalls run, IPEndPoint endPoint)
+    public (long Id, SafeHandle Descriptor) Take(ModuleCalls run, IRunner runner, IPEndPoint endPoint)
     {
         lock (_gate)
         {
@@ -58,13 +59,21 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
                 throw NotStarted();
             }
 
+            foreach (var own in _entries.Where(kept => kept.Run == run))
+            {
+                // A copy that a forked child has inherited must not keep the module from restarting its server.
+                var isRequested = endPoint.Equals(own.Socket.EndPoint);
+                SetUse(own, isRequested ? own.Socket.IsOpenIn([.. runner.Processes.Take(1)]) == true : own.MayBeOpenInRun());
+            }
+
             CloseUnused(static unused => !unused.Socket.IsListening, "the module has called 'shutdown' on the socket");
             var entry = _entries.Find(kept => kept.IsUnused && kept.Matches(endPoint)) ?? Open(run, endPoint);
-            entry.Id = ++_lastId;
             entry.Run = run;
+            entry.Runner = runner;
+            entry.Delivery = null;
             entry.UnusedSince = null;
             CloseExpired();
-            return (entry.Id, entry.Socket.Share());
+            return (++_lastId, entry.Socket.Share());
         }
     }
 
@@ -80,15 +89,15 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
         }
     }
 
-    /// <summary>The run has closed its descriptor.</summary>
-    public void Release(ModuleCalls run, long id)
+    /// <summary>Finds the sockets that their run has closed. The host's loop calls this in each turn.</summary>
+    public void Poll()
     {
         lock (_gate)
         {
-            if (_entries.Find(kept => kept.Id == id && kept.Run == run && !kept.IsUnused) is { } entry)
+            var used = _entries.FindAll(static entry => !entry.IsUnused);
+            used.ForEach(entry => SetUse(entry, entry.MayBeOpenInRun()));
+            if (used.Exists(static entry => entry.IsUnused))
             {
-                entry.UnusedSince = env.Clock();
-                entry.ShortDeadline = run.Changes.Phase < RunPhase.Draining ? env.Clock() + ShortWait : null;
                 CloseExpired();
             }
         }
@@ -103,8 +112,15 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
             foreach (var entry in _entries.Where(kept => input is ModuleInput.RunEnded ended && kept.Run?.Run == ended.Run))
             {
                 entry.Run = null;
+                entry.Runner = null;
                 entry.UnusedSince ??= env.Clock();
                 entry.ShortDeadline = null;
+            }
+
+            // A stopping server closes its socket first, and clients arrive before the next poll.
+            foreach (var entry in _entries.Where(static kept => kept.Run is null or { Changes.Phase: >= RunPhase.Draining }))
+            {
+                entry.Socket.RestoreBacklog();
             }
 
             var backoff = effects.OfType<ModuleEffect.ArmBackoff>().LastOrDefault();
@@ -135,6 +151,21 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
     private static bool HasStarted(ModuleCalls run) =>
         run.Changes.Phase is RunPhase.Importing or RunPhase.Starting or RunPhase.Serving or RunPhase.Draining or RunPhase.ShuttingDown;
 
+    private void SetUse(Entry entry, bool isUsed)
+    {
+        if (isUsed)
+        {
+            entry.UnusedSince = null;
+        }
+        else if (!entry.IsUnused)
+        {
+            entry.UnusedSince = env.Clock();
+            entry.ShortDeadline = entry.Run!.Changes.Phase < RunPhase.Draining ? env.Clock() + ShortWait : null;
+            entry.Delivery ??= entry.Runner!.Begin("ping", static _ => { }).Reply;
+            entry.Socket.RestoreBacklog();
+        }
+    }
+
     private Entry Open(ModuleCalls run, IPEndPoint endPoint)
     {
         // A socket with the same port could conflict, as 127.0.0.1 does with 0.0.0.0.
@@ -156,7 +187,15 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
         lock (_gate)
         {
             var now = env.Clock();
-            CloseUnused(unused => _whyNotKept is not null || unused.Deadline <= now, _whyNotKept ?? "the module no longer listens on it");
+            bool IsExpired(Entry entry) => entry.IsUnused && (_whyNotKept is not null || entry.Deadline <= now);
+
+            // /proc does not show a descriptor that is on its way to a process, so it is read again before a port closes.
+            foreach (var entry in _entries.Where(kept => kept.Runner is not null && IsExpired(kept)))
+            {
+                SetUse(entry, entry.Delivery is { IsCompleted: false } || entry.MayBeOpenInRun());
+            }
+
+            CloseUnused(IsExpired, _whyNotKept ?? "the module no longer listens on it");
             _timer?.Dispose();
             _timer = null;
             if (_entries.Min(static entry => entry.Deadline) is { } next)
@@ -182,11 +221,13 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
     {
         public SharedListener Socket => socket;
 
-        /// <summary>It changes with each call, so that a repeated release cannot affect the socket's next use.</summary>
-        public long Id { get; set; }
-
         /// <summary>The run that took it last, until that exits.</summary>
         public ModuleCalls? Run { get; set; }
+
+        public IRunner? Runner { get; set; }
+
+        /// <summary>A ping that follows the socket. A runner reads in order, so its response proves that the socket has arrived.</summary>
+        public Task? Delivery { get; set; }
 
         public TimeSpan? UnusedSince { get; set; }
 
@@ -196,6 +237,8 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
 
         /// <summary>Null while it is in use.</summary>
         public TimeSpan? Deadline => ShortDeadline < UnusedSince + MaxWait ? ShortDeadline : UnusedSince + MaxWait;
+
+        public bool MayBeOpenInRun() => Runner is not null && socket.IsOpenIn(Runner.Processes) != false;
 
         /// <summary>The two differ for port 0.</summary>
         public bool Matches(IPEndPoint endPoint) => endPoint.Equals(requested) || endPoint.Equals(socket.EndPoint);

@@ -28,6 +28,15 @@ internal sealed class ProcessFamily : IDisposable
 
     public int Root { get; }
 
+    /// <summary>The root, and then the other members as of the last measurement.</summary>
+    public int[] ListMembers()
+    {
+        lock (_lock)
+        {
+            return [Root, .. _members.Keys.Where(id => id != Root)];
+        }
+    }
+
     /// <summary>As of the last measurement.</summary>
     public bool Contains(int processId, long started)
     {

@@ -13,6 +13,9 @@ public interface IRunner : IAsyncDisposable
     /// <summary>The child's process id, or null when the module runs inside the host.</summary>
     int? ProcessId { get; }
 
+    /// <summary>The process that runs the module's code, and then those that it has started. Empty if they are not known.</summary>
+    IReadOnlyList<int> Processes => [];
+
     /// <summary><c>node</c>, <c>jint</c>, <c>python</c>, <c>python.net</c>, <c>dotnet</c>; empty for any other program.</summary>
     string Engine => "";
 

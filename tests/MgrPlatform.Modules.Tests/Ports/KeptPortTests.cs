@@ -15,7 +15,7 @@ public sealed class KeptPortTests
     private const string Manifest = """{"name": "web", "language": "python", "keep_ports": true}""";
 
     private const string Code = """
-        import os, socket, subprocess
+        import os, socket, ssl, subprocess
         from mgr_module import CLIWriteCommand, MgrModule
         from mgrp import listen
 
@@ -24,6 +24,16 @@ public sealed class KeptPortTests
         def take(address, port):
             held.append(listen(address, port))
             return held[-1].getsockname()[1]
+
+        def wrap():
+            held.append(ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).wrap_socket(held.pop(), server_side=True))
+
+        def start_child():
+            return subprocess.Popen(["cat"], stdin=subprocess.PIPE, pass_fds=[held[-1].fileno()])
+
+        def backlog():
+            # For a listening socket, the field tcpi_sacked of TCP_INFO has the backlog.
+            return memoryview(held[-1].getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 32)).cast("I")[7]
 
         class Module(MgrModule):
             @CLIWriteCommand("web")
@@ -115,6 +125,7 @@ public sealed class KeptPortTests
     [Theory]
     [Trait("matrix", "full")]
     [InlineData(false, "held.pop().close()")]
+    [InlineData(false, "wrap(), held.pop().close()")]
     [InlineData(true, "take('127.0.0.2', 0)")]
     public async Task A_port_that_a_running_module_has_left_is_closed(bool reloads, string code)
     {
@@ -125,6 +136,57 @@ public sealed class KeptPortTests
         await EvaluateAsync(test, code);
 
         await Assert.ThrowsAsync<IOException>(() => ReadAsync(waiting));
+    }
+
+    [Theory]
+    [InlineData("wrap(), held.pop().close()")]
+    [InlineData("os.close(held.pop().detach())")]
+    [InlineData("held.insert(0, start_child()), held.pop().close()")]
+    public async Task A_run_gets_its_port_again_with_the_waiting_clients_once_it_has_closed_it(string code)
+    {
+        await using var test = await StartAsync();
+        var port = await TakeAsync(test, 0);
+        using var waiting = new TcpClient("127.0.0.1", port);
+        Assert.StartsWith("[Errno 98]", await EvaluateAsync(test, $"take('127.0.0.1', {port})"), StringComparison.Ordinal);
+
+        await EvaluateAsync(test, code);
+
+        Assert.Equal(port, await TakeAsync(test, port));
+        await EvaluateAsync(test, "held[-1].accept()[0].send(b'x')");
+        Assert.Equal("x", await ReadAsync(waiting));
+    }
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData("held[-1].dup()")]
+    [InlineData("start_child()")]
+    public async Task A_port_stays_open_while_the_run_has_a_copy_of_its_descriptor(string copy)
+    {
+        await using var test = await StartAsync();
+        using var abandoned = new TcpClient("127.0.0.1", await TakeAsync(test, 0));
+        var port = await TakeAsync(test, 0);
+
+        await EvaluateAsync(test, $"held.append({copy}), held[1].close(), held[0].close()");
+
+        await Assert.ThrowsAsync<IOException>(() => ReadAsync(abandoned));
+        Assert.True(IsOpen(port));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_backlog_is_restored_when_a_server_has_stopped(bool reloads)
+    {
+        await using var test = await StartAsync();
+        var port = await TakeAsync(test, 0);
+        var full = await EvaluateAsync(test, "backlog()");
+        Assert.Equal("5", await EvaluateAsync(test, "held[0].listen(5) or backlog()"));
+
+        await (reloads ? ReloadAsync(test) : EvaluateAsync(test, "held.pop().close()"));
+        await TakeAsync(test, port);
+
+        Assert.NotEqual("5", full);
+        Assert.Equal(full, await EvaluateAsync(test, "backlog()"));
     }
 
     [Fact]

@@ -12,20 +12,18 @@ internal sealed class KeptSocket : Socket
     private static readonly Lock Gate = new();
     private static int _lastDescriptor;
 
-    private Action<KeptSocket>? _onClosed;
+    private int _isDisposed;
 
     /// <summary>The descriptor is copied, so the caller still owns it.</summary>
-    public KeptSocket(nint descriptor, Action<KeptSocket> onClosed)
+    public KeptSocket(nint descriptor)
         : base(Copy(descriptor))
     {
-        _onClosed = onClosed;
         Blocking = true; // As for a new socket. .NET emulates this, and the descriptor stays non-blocking.
     }
 
     protected override void Dispose(bool disposing)
     {
-        var onClosed = disposing ? Interlocked.Exchange(ref _onClosed, null) : null;
-        if (onClosed is not null && !SafeHandle.IsClosed)
+        if (disposing && Interlocked.Exchange(ref _isDisposed, 1) == 0 && !SafeHandle.IsClosed)
         {
             // If another thread is in 'accept', .NET interrupts it by disconnecting the socket, which would stop it for all processes.
             // So the descriptor is first pointed at another socket.
@@ -34,7 +32,6 @@ internal sealed class KeptSocket : Socket
         }
 
         base.Dispose(disposing);
-        onClosed?.Invoke(this);
     }
 
     /// <summary>

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
@@ -7,21 +6,21 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
-/// <summary>Gets listening sockets from the host, and notifies it when the module has closed one.</summary>
+/// <summary>Gets listening sockets from the host.</summary>
 #pragma warning disable CA1001 // The semaphore has no wait handle, and a module that is stopping may still use it.
 internal sealed class ListeningSockets(IHostChannel channel)
 #pragma warning restore CA1001
 {
     // One call at a time, because a descriptor does not name the response that it belongs to.
     private readonly SemaphoreSlim _turn = new(1);
-    private readonly ConcurrentDictionary<KeptSocket, long> _open = new();
+    private volatile KeptSocket[] _open = [];
 
     public async Task<Socket> ListenAsync(IPEndPoint endPoint, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            // If this wait were cancelled, the host would count a socket as served that nothing accepts on.
+            // If this wait were cancelled, the socket would still arrive and stay open, although nothing accepts on it.
             var parameters = new JsonObject { ["address"] = endPoint.Address.ToString(), ["port"] = endPoint.Port };
             return Open(await channel.CallAsync("listen", parameters, CancellationToken.None).ConfigureAwait(false), endPoint);
         }
@@ -34,7 +33,7 @@ internal sealed class ListeningSockets(IHostChannel channel)
     /// <summary>In a process that outlives the module, a server that was left running would take the next run's connections.</summary>
     public void CloseAll()
     {
-        foreach (var socket in _open.Keys)
+        foreach (var socket in _open)
         {
             socket.Dispose();
         }
@@ -42,19 +41,17 @@ internal sealed class ListeningSockets(IHostChannel channel)
 
     private KeptSocket Open(JsonElement reply, IPEndPoint endPoint)
     {
-        var id = Replies.Integer(reply, "id");
         try
         {
             using var received = (channel as IDescriptorSource)?.TakeDescriptor();
             var socket = Replies.Member(reply, "runner_binds") is { ValueKind: JsonValueKind.True }
                 ? Bind(endPoint)
-                : new KeptSocket(NumberOf(received, reply), OnClosed);
-            _open[socket] = id;
+                : new KeptSocket(NumberOf(received, reply));
+            _open = [.. _open.Where(static earlier => !earlier.SafeHandle.IsClosed), socket];
             return socket;
         }
         catch (SocketException error)
         {
-            NotifyClosed(id);
             throw new ModuleCallException(-error.NativeErrorCode, $"cannot listen on {endPoint}: {error.Message}");
         }
     }
@@ -74,16 +71,6 @@ internal sealed class ListeningSockets(IHostChannel channel)
 
         socket.Bind(endPoint);
         socket.Listen();
-        return new KeptSocket(socket.Handle, OnClosed);
+        return new KeptSocket(socket.Handle);
     }
-
-    private void OnClosed(KeptSocket socket)
-    {
-        if (_open.TryRemove(socket, out var id))
-        {
-            NotifyClosed(id);
-        }
-    }
-
-    private void NotifyClosed(long id) => channel.Notify("listener_closed", new JsonObject { ["id"] = id });
 }

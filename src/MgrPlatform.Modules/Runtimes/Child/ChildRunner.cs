@@ -38,6 +38,8 @@ internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles 
 
     public int? ProcessId { get; private set; }
 
+    public IReadOnlyList<int> Processes => _process?.Processes ?? [];
+
     public Task<string> Ended => _ended.Task;
 
     /// <summary>What <c>initialize</c> names as the file to load.</summary>

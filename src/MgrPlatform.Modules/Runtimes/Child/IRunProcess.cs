@@ -9,6 +9,9 @@ internal interface IRunProcess : IAsyncDisposable
     /// <summary>Null inside the host.</summary>
     int? Id { get; }
 
+    /// <inheritdoc cref="IRunner.Processes"/>
+    IReadOnlyList<int> Processes => [];
+
     /// <summary>Completes with a description of the exit.</summary>
     Task<string> Exited { get; }
 

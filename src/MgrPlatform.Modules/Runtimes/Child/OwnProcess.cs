@@ -44,6 +44,8 @@ internal sealed class OwnProcess : IRunProcess
 
     public int? Id => _id;
 
+    public IReadOnlyList<int> Processes => _family.ListMembers();
+
     public Task<string> Exited { get; }
 
     /// <summary>The kernel shows it as exited. <see cref="Exited"/> follows when its parent has collected the status.</summary>

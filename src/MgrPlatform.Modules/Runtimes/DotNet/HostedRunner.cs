@@ -33,6 +33,8 @@ internal sealed class HostedRunner : IRunner, IHostChannel
 
     public int? ProcessId => null;
 
+    public IReadOnlyList<int> Processes => [Environment.ProcessId];
+
     public string Engine => "dotnet";
 
     public Task<string> Ended => _ended.Task;

@@ -24,6 +24,8 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
 
     public int? Id => process.Launcher.Id;
 
+    public IReadOnlyList<int> Processes => Id is { } id ? [id] : [];
+
     /// <summary>Null, or why the module cannot run in the shared process.</summary>
     public Task<string?> Admitted => _admitted.Task;
 
