@@ -40,6 +40,7 @@ from mgrp_runtime.commands import (
     HandlerFuncType as HandlerFuncType,
 )
 from mgrp_runtime.errors import HostError as HostError, NoClusterAccess as NoClusterAccess
+from mgrp_runtime.exposed_methods import expose_methods as _expose_methods
 from mgrp_runtime.helpers import Helpers
 from mgrp_runtime.host import by_labels, current
 from mgrp_runtime.names import (
@@ -634,3 +635,6 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
     def get_mds_perf_counters(self, query_id: int) -> Optional[Dict[str, List[PerfCounterT]]]:
         """The results of a performance query."""
         return self._ceph_get_mds_perf_counters(query_id)
+
+
+_expose_methods(MgrModule)

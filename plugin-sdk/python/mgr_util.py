@@ -115,3 +115,8 @@ def test_port_allocation(addr: str, port: int) -> None:
             if e.errno == errno.EADDRINUSE:
                 raise PortAlreadyInUse from None
             raise
+
+
+def __getattr__(name: str) -> Any:
+    from mgrp_runtime.ceph_names import find_utility
+    return find_utility(name)

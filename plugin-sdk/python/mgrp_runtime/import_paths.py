@@ -33,17 +33,19 @@ def pth_directories(libraries: str) -> list[str]:
     return [path for path in found if os.path.isdir(path) and path != libraries]
 
 
-def find_ceph_modules(folder: str) -> str | None:
-    """The directory of Ceph's modules, if the plugin imports something that only it has, such as `orchestrator`."""
+def ceph_directory() -> str | None:
+    """The directory that has Ceph's modules and its mgr_module.py."""
     candidates = [os.environ.get("MGRP_CEPH_MODULES"), _INSTALLED_CEPH_MODULES]
-    directory = next((path for path in candidates if path and os.path.exists(os.path.join(path, "mgr_module.py"))), None)
-    if directory is None or directory == os.path.dirname(folder):
-        return None
+    return next((path for path in candidates if path and os.path.exists(os.path.join(path, "mgr_module.py"))), None)
+
+
+def find_ceph_imports(folder: str, directory: str) -> tuple[list[str], list[str]]:
+    """The plugin's imports of the modules in Ceph's `directory`, such as `orchestrator`, and of names that the SDK's mgr_util lacks."""
     sources = _read_sources(folder)
-    for name in set(re.findall(_IMPORT, sources, re.MULTILINE)) - {os.path.basename(folder)}:
-        if os.path.exists(os.path.join(directory, name, "module.py")) and name not in sys.modules and not importlib.util.find_spec(name):
-            return directory
-    return directory if _needs_cephs_mgr_util(sources) else None
+    names = sorted(set(re.findall(_IMPORT, sources, re.MULTILINE)) - {os.path.basename(folder)})
+    modules = [name for name in names if os.path.exists(os.path.join(directory, name, "module.py"))]
+    return ([f"import {name}" for name in modules if name not in sys.modules and not importlib.util.find_spec(name)],
+            [f"from mgr_util import {name}" for name in _missing_utilities(sources)])
 
 
 def _read_sources(folder: str) -> str:
@@ -56,14 +58,14 @@ def _read_sources(folder: str) -> str:
     return "\n".join(sources)
 
 
-def _needs_cephs_mgr_util(sources: str) -> bool:
+def _missing_utilities(sources: str) -> list[str]:
     """The SDK's mgr_util lacks the parts for TLS and CephFS. Its source is searched, so that it need not be imported."""
     imports = re.sub(r"#.*|\bas\s+\w+", "", "\n".join(map("".join, re.findall(_UTILITIES, sources, re.MULTILINE))))
     spec = importlib.util.find_spec("mgr_util") if imports else None
     if spec is None or spec.origin is None:
-        return False
+        return []
     with open(spec.origin, encoding="utf-8", errors="replace") as file:
-        return not set(re.findall(r"\w+", imports)) <= set(re.findall(r"\w+", file.read()))
+        return sorted(set(re.findall(r"\w+", imports)) - set(re.findall(r"\w+", file.read())))
 
 
 def keep_forking() -> None:

@@ -9,7 +9,7 @@ import sys
 
 from .databases import MARK
 from .errors import HostError, ProtocolFailure, describe
-from .import_paths import find_ceph_modules, keep_forking, read_pth_files
+from .import_paths import ceph_directory, find_ceph_imports, keep_forking, read_pth_files
 from .own_files import LIBRARIES_FIRST, OwnFiles
 
 TYPE_CHECKING = False
@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
 
 _DATABASE = MARK.encode()
+SDK_MGR_MODULE = "sdk_mgr_module"
 
 
 class _SourceLoader(importlib.machinery.SourceFileLoader):
@@ -62,6 +63,9 @@ class Plugin:
     def __init__(self, name: str, path: str, entry: "Optional[str]" = None):
         self.name = name
         self.path = os.path.abspath(path)
+        self._ceph_imports: "List[str]" = []  # Those that have selected Ceph's mgr_module.
+        self._ceph_utilities: "List[str]" = []  # The same, if they would not select it at a later level.
+        self._is_imported = False
         init = os.path.join(self.path, "__init__.py")
         self.is_package = os.path.exists(init) and entry in (None, "__init__.py", "module.py")
         if self.is_package:
@@ -89,15 +93,24 @@ class Plugin:
             arrange()  # a .pth file may import from there
             front += read_pth_files(libraries)
         arrange()
-        ceph = find_ceph_modules(self.path) if "MGRP_MODULE" in os.environ else None  # a test keeps the mgr_module that it has
-        if ceph is not None:  # they need Ceph's own mgr_module
-            back.insert(0, ceph)
-            arrange()
-            sys.modules.pop("mgr_module", None)
+        ceph = ceph_directory() if "MGRP_MODULE" in os.environ else None  # a test keeps the mgr_module that it has
+        if ceph is not None and ceph != os.path.dirname(self.path):
+            self._ceph_imports, utilities = find_ceph_imports(self.path, ceph)
+            if not self._ceph_imports and SDK_MGR_MODULE not in rules:
+                self._ceph_imports = self._ceph_utilities = utilities
+            if self._ceph_imports:  # they need Ceph's own mgr_module
+                back.insert(0, ceph)
+                arrange()
+                sys.modules.pop("mgr_module", None)
         keep_forking()
         sys.path_hooks.insert(0, self._finder)
         for folder in [*front, self.path]:
             sys.path_importer_cache.pop(folder, None)
+
+    def level_uses(self) -> "Dict[str, List[str]]":
+        """The imports that would mean something else at a later level, by rule."""
+        uses = self.own_files.level_uses()
+        return {**uses, SDK_MGR_MODULE: self._ceph_utilities} if self._ceph_utilities else uses
 
     def _finder(self, path: str) -> "Any":
         if path != self.path and not path.startswith(self.path + os.sep):
@@ -106,6 +119,9 @@ class Plugin:
 
     def load(self) -> "Tuple[ModuleType, Optional[ModuleType]]":
         """Import the plugin: its package, and the submodule that has its code."""
+        if self._ceph_imports or (self.is_package and os.path.exists(os.path.join(os.path.dirname(self.path), "mgr_module.py"))):
+            from .ceph_names import add_shared_registry
+            add_shared_registry(importlib.import_module("mgr_module"))
         if self.is_package:
             package = self._import(self.name, os.path.join(self.path, "__init__.py"), package=True)
             return package, sys.modules.get(self.name + ".module")
@@ -142,6 +158,7 @@ class Plugin:
     # -- the class
 
     def find_class(self, loaded: "Tuple[ModuleType, Optional[ModuleType]]", wanted: "Optional[str]") -> "Any":
+        self._is_imported = True
         modules = [module for module in loaded if module is not None]
         if wanted:
             for module in modules:
@@ -190,6 +207,9 @@ class Plugin:
                 message = explain_missing(package, self.path)
         elif isinstance(e, SyntaxError):
             message = "%s: %s" % (type(e).__name__, e.msg)
+        elif self._ceph_imports and not self._is_imported:
+            message += "; '%s' makes this module use Ceph's mgr_module instead of the SDK's" % self._ceph_imports[0]
+            message += ', which "level": "0.9" in plugin.json avoids' if self._ceph_utilities else ""
         return ProtocolFailure(message, **data)
 
     def _where(self, e: BaseException) -> "Optional[Tuple[str, int]]":

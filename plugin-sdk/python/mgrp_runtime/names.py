@@ -64,8 +64,17 @@ def MgrModuleRecoverDB(func: _F) -> _F:
     return func
 
 
+class _Expose:
+    def __call__(self, func: _F) -> _F:
+        setattr(func, "__ATTR_EXPOSE__", True)
+        return func
+
+    def get(self, func: Callable[..., Any]) -> bool:
+        return getattr(func, "__ATTR_EXPOSE__", False)
+
+
 class API:
-    """Marks methods as Ceph does for its self-test; it changes nothing here."""
+    """Marks the methods that Ceph's `cli_api` module turns into commands, and their permissions. `get` reads a mark."""
 
     class perm:
         def __init__(self, value: str = "r"):
@@ -75,10 +84,11 @@ class API:
             setattr(func, "__ATTR_PERM__", self.value)
             return func
 
-    @staticmethod
-    def expose(func: _F) -> _F:
-        setattr(func, "__ATTR_EXPOSE__", True)
-        return func
+        @staticmethod
+        def get(func: Callable[..., Any]) -> str:
+            return getattr(func, "__ATTR_PERM__", "r")
+
+    expose = _Expose()
 
 
 def CLIRequiresDB(func: _F) -> _F:

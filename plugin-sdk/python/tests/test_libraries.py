@@ -24,6 +24,34 @@ class Module(MgrModule):
         return 0, str(%s), ""
 """
 
+WITHOUT_SHARED_REGISTRY = """
+from ceph_module import BaseMgrModule
+from mgrp_runtime.commands import CLICommandBase
+
+class MgrModule(BaseMgrModule):
+    def __init__(self, name, *pointers):
+        super().__init__(*pointers)
+
+    @classmethod
+    def _register_commands(cls, name):
+        cls.COMMANDS = cls.CLICommand.dump_cmd_list()
+
+    def _handle_command(self, inbuf, cmd):
+        return self.CLICommand.COMMANDS[cmd["prefix"]].call(self, cmd, inbuf)
+"""
+
+REFLECTS = """
+import inspect
+from mgr_module import API, CLICommand, MgrModule
+
+for name, method in inspect.getmembers(MgrModule, inspect.isfunction):
+    if API.expose.get(method):
+        CLICommand("call " + name, API.perm.get(method))(method)
+
+class Module(MgrModule):
+    pass
+"""
+
 
 class Libraries(unittest.TestCase):
     rules = ["libraries_first"]
@@ -78,6 +106,30 @@ class Libraries(unittest.TestCase):
         self.assertEqual("ceph", self.show("from mgr_util import (\n    verify_tls)", "verify_tls", MGRP_CEPH_MODULES=ceph))
         self.assertEqual("False", self.show("import mgr_module\nfrom mgr_util import bold as strong  # fine",
                                             "hasattr(mgr_module, 'OWNER')", MGRP_CEPH_MODULES=ceph))
+
+    def write_ceph(self):
+        """Like Ceph 20.2, its mgr_module has no CLIReadCommand."""
+        return self.plugins.write("ceph/mgr", {"mgr_module.py": WITHOUT_SHARED_REGISTRY, "mgr_util.py": "class CephfsClient: pass"})
+
+    def test_a_name_of_cephs_mgr_util_leaves_the_module_with_the_sdks_mgr_module(self):
+        self.rules = ["sdk_mgr_module"]
+        imports = "import mgr_module, mgr_util, pickle\nfrom mgr_util import CephfsClient, bold"
+        facts = "[hasattr(mgr_module, 'API'), hasattr(mgr_util, 'typo'), type(pickle.loads(pickle.dumps(CephfsClient()))) is CephfsClient]"
+        self.assertEqual("[True, False, True]", self.show(imports, facts, MGRP_CEPH_MODULES=self.write_ceph()))
+
+    def test_an_older_level_gets_cephs_mgr_module_with_the_decorators_that_it_lacks(self):
+        imports = "import mgr_module\nfrom mgr_util import CephfsClient"
+        self.assertEqual("False", self.show(imports, "hasattr(mgr_module, 'API')", MGRP_CEPH_MODULES=self.write_ceph()))
+        self.assertEqual(["from mgr_util import CephfsClient"], self.declared["level_uses"]["sdk_mgr_module"])
+
+    def test_a_failed_import_names_the_import_that_has_selected_cephs_mgr_module(self):
+        with self.assertRaisesRegex(CallFailed, "'from mgr_util import CephfsClient' makes this module use Ceph's mgr_module"):
+            self.show("from mgr_util import CephfsClient\nfrom mgr_module import API", "0", MGRP_CEPH_MODULES=self.write_ceph())
+
+    def test_every_exposed_method_can_be_a_command_as_in_cephs_cli_api(self):
+        with RunnerProcess(self.plugins.write("sample", REFLECTS)) as runner:
+            commands = {command["cmd"].split()[1]: command["perm"] for command in runner.initialize()["commands"]}
+            self.assertEqual(("r", "w", None), (commands["get"], commands["set_store"], commands.get("serve")))
 
     def test_a_process_pool_runs_a_function_of_the_module(self):
         self.assertEqual("49", self.show("from concurrent.futures import ProcessPoolExecutor\n"

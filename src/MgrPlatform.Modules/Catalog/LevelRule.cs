@@ -53,4 +53,7 @@ public static class LevelRule
 
     /// <summary>A handler that is declared as `Task` has no result.</summary>
     public const string DeclaredResults = "declared_results";
+
+    /// <summary>A name that only Ceph's `mgr_util` has is taken from there, and the module keeps the SDK's `mgr_module`.</summary>
+    public const string SdkMgrModule = "sdk_mgr_module";
 }

@@ -43,5 +43,7 @@ internal static class LevelTable
             "A request's body is converted from its declared charset to UTF-8. Invalid text gives status 400."),
         ("declared_results", "0.9", "dotnet",
             "A handler that is declared as 'Task' has no result."),
+        ("sdk_mgr_module", "0.9", "python",
+            "A name that only Ceph's 'mgr_util' has is taken from there, and the module keeps the SDK's 'mgr_module'."),
     ];
 }
