@@ -6,18 +6,25 @@ const { once } = require('node:events');
 const fs = require('node:fs');
 const net = require('node:net');
 const { setTimeout: delay } = require('node:timers/promises');
-const { fileURLToPath } = require('node:url');
 const { parentPort } = require('node:worker_threads');
+const { SampleSet } = require('./sample-set.js');
 
-const CPU_INTERVAL_US = 5000;
+const CPU_INTERVAL_MS = 5;
+const MIN_SESSION_MS = 1000;
+const CPU_MAX_DEPTH = 255; // V8's limit.
 const HEAP_INTERVAL_BYTES = 32 * 1024;
+const HEAP_POLL_MS = 50;
+const HEAP_GROWTH_SHARE = 1 / 16;
 const ENOTSUP = -95;
 
+// What a node of a call tree takes while it is passed to this thread as JSON, with the garbage of earlier readings.
+const CPU_NODE_BYTES = 4096;
+const HEAP_NODE_BYTES = 4096;
+
 /** @typedef {import('node:inspector/promises').Session} Session */
-/** @typedef {{kind: 'stacks' | 'cpu' | 'memory', duration_ms: number, max_depth: number, max_samples: number}} Request */
-/** @typedef {{functionName: string, url: string, lineNumber: number}} Frame */
-/** @typedef {{stack: Frame[], value: number, thread?: string}} Sample */
-/** @typedef {(session: Session, request: Request, wait: () => Promise<unknown>) => Promise<Sample[]>} Collector */
+/** @typedef {import('./sample-set.js').Limits & {kind: 'stacks' | 'cpu' | 'memory', duration_ms: number, max_bytes: number}} Request */
+/** @typedef {(ms: number) => Promise<boolean>} Wait Waits at most until the end of the profile, and returns whether it continues. */
+/** @typedef {(session: Session, request: Request, wait: Wait) => Promise<SampleSet>} Collector */
 
 /** @type {Map<number, AbortController>} */
 const running = new Map();
@@ -39,89 +46,78 @@ async function stacks(session, request) {
   const stack = frames.map(({ functionName, location }) => (
     { functionName, url: urls.get(location.scriptId) ?? '', lineNumber: location.lineNumber }));
   const isIdle = stack.every(({ url }) => url.startsWith('node:'));
-  return [{ thread: 'main', stack: isIdle ? [] : stack.slice(0, request.max_depth), value: 1 }];
-}
-
-/** @type {Collector} */
-async function cpu(session, request, wait) {
-  await session.post('Profiler.enable');
-  await session.post('Profiler.setSamplingInterval', { interval: CPU_INTERVAL_US });
-  await session.post('Profiler.start');
-  await wait();
-  const { profile } = await session.post('Profiler.stop');
-  const nodes = new Map(profile.nodes.map((node) => [node.id, node]));
-  const interval = (profile.endTime - profile.startTime) / (profile.samples?.length || 1);
-  return flatten(
-    profile.nodes[0],
-    request,
-    (node) => (node.children ?? []).flatMap((id) => nodes.get(id) ?? []),
-    (node) => (node.callFrame.functionName === '(idle)' ? 0 : Math.round((node.hitCount ?? 0) * interval)));
-}
-
-/** @type {Collector} */
-async function memory(session, request, wait) {
-  await session.post('HeapProfiler.startSampling', { samplingInterval: HEAP_INTERVAL_BYTES });
-  await wait();
-  const { profile } = await session.post('HeapProfiler.stopSampling'); // V8 collects garbage first, so only survivors remain.
-  return flatten(profile.head, request, (node) => node.children, (node) => node.selfSize);
-}
-
-/**
- * One sample for each node of a call tree that has a value of its own.
- * @template {{callFrame: Frame}} Node
- * @param {Node} root @param {Request} request @param {(node: Node) => Node[]} childrenOf @param {(node: Node) => number} valueOf
- * @returns {Sample[]}
- */
-function flatten(root, request, childrenOf, valueOf) {
-  /** @type {Sample[]} */
-  const samples = [];
-  /** @param {Node} node @param {Frame[]} callers */
-  const visit = (node, callers) => {
-    const stack = [node.callFrame, ...callers.slice(0, request.max_depth - 1)];
-    if (valueOf(node) > 0) {
-      samples.push({ stack, value: valueOf(node) });
-    }
-    childrenOf(node).forEach((child) => visit(child, stack));
-  };
-  childrenOf(root).forEach((child) => visit(child, []));
+  const samples = new SampleSet(request);
+  samples.add(isIdle ? [] : stack.slice(0, request.max_depth), 1, 'main');
   return samples;
 }
 
-/** @param {string} url */
-function fileOf(url) {
-  if (url.startsWith('data:')) {
-    return 'data:'; // The rest is source text, which may contain values.
+/**
+ * V8 keeps a node for each distinct call path, and cannot report how many it has. So it samples in sessions that fit in the budget even
+ * if every sample has a new path of the greatest depth. A small budget lowers the rate, because each start of a session pauses the module.
+ * @type {Collector}
+ */
+async function cpu(session, request, wait) {
+  const perSession = Math.max(1, request.max_bytes / (CPU_MAX_DEPTH * CPU_NODE_BYTES));
+  const sessionMs = Math.max(MIN_SESSION_MS, perSession * CPU_INTERVAL_MS);
+  const samples = new SampleSet(request);
+  const maxResident = process.memoryUsage.rss() + request.max_bytes;
+  await session.post('Profiler.enable');
+  await session.post('Profiler.setSamplingInterval', { interval: Math.ceil(1000 * sessionMs / perSession) });
+  for (let continues = true; continues && !samples.truncated;) {
+    await session.post('Profiler.start');
+    continues = await wait(sessionMs);
+    const { profile } = await session.post('Profiler.stop');
+    const nodes = new Map(profile.nodes.map((node) => [node.id, node]));
+    const interval = (profile.endTime - profile.startTime) / (profile.samples?.length || 1);
+    samples.addTree(
+      profile.nodes[0],
+      (node) => (node.children ?? []).flatMap((id) => nodes.get(id) ?? []),
+      (node) => (node.callFrame.functionName === '(idle)' ? 0 : Math.round((node.hitCount ?? 0) * interval)));
+    samples.truncated = continues && (samples.isFull || process.memoryUsage.rss() > maxResident);
   }
-  return url.startsWith('file:///') ? fileURLToPath(url) : url;
+  return samples;
 }
 
-/** @param {Sample[]} samples @param {Request} request */
-function resultOf(samples, request) {
-  /** @type {object[]} */
-  const frames = [];
-  const indexes = new Map();
-  /** @param {Frame} frame */
-  const indexOf = ({ functionName, url, lineNumber }) => {
-    const key = `${functionName} ${url} ${lineNumber}`;
-    if (!indexes.has(key)) {
-      indexes.set(key, frames.length);
-      const name = functionName.startsWith('RegExp: ') ? '(regular expression)' : functionName; // A pattern may be built from values.
-      frames.push({ name: name || '(anonymous)', file: fileOf(url), line: lineNumber + 1 });
+/**
+ * V8's tree of call paths cannot be emptied without losing the allocations, and reading it takes many times its size. So it is read
+ * whenever it may have doubled, and the profile ends when twice the last reading would not fit in the budget.
+ * @type {Collector}
+ */
+async function memory(session, request, wait) {
+  await session.post('HeapProfiler.startSampling', { samplingInterval: HEAP_INTERVAL_BYTES });
+  const started = performance.now();
+  for (let readAt = HEAP_POLL_MS, resident = process.memoryUsage.rss(); ;) {
+    const continues = await wait(HEAP_POLL_MS);
+    const elapsed = performance.now() - started;
+    if (continues && elapsed < readAt && process.memoryUsage.rss() - resident < request.max_bytes * HEAP_GROWTH_SHARE) {
+      continue;
     }
-    return indexes.get(key);
-  };
-  const largest = samples.sort((a, b) => b.value - a.value).slice(0, request.max_samples);
-  return { samples: largest.map((sample) => ({ ...sample, stack: sample.stack.map(indexOf) })), frames };
+    const { profile } = await session.post('HeapProfiler.getSamplingProfile'); // V8 collects garbage first, so only survivors remain.
+    const samples = new SampleSet(request);
+    const nodes = samples.addTree(profile.head, (node) => node.children, (node) => node.selfSize);
+    samples.truncated = continues && 2 * nodes * HEAP_NODE_BYTES > request.max_bytes;
+    if (!continues || samples.truncated) {
+      return samples; // Closing the session stops the sampling without another reading.
+    }
+    [readAt, resident] = [2 * elapsed, process.memoryUsage.rss()];
+  }
 }
 
 /** @param {Request} request @param {AbortSignal} signal */
 async function collect(request, signal) {
   const { Session } = require('node:inspector/promises'); // This throws if Node.js was built without the inspector.
   const session = new Session();
-  const wait = () => delay(request.duration_ms, null, { signal }).catch(() => null);
+  /** @type {number | undefined} */
+  let end;
+  /** @type {Wait} */
+  const wait = (ms) => {
+    end ??= performance.now() + request.duration_ms;
+    const left = Math.max(0, end - performance.now());
+    return delay(Math.min(ms, left), left > ms, { signal }).catch(() => false);
+  };
   session.connectToMainThread();
   try {
-    return resultOf(await { stacks, cpu, memory }[request.kind](session, request, wait), request);
+    return (await { stacks, cpu, memory }[request.kind](session, request, wait)).toResult();
   } finally {
     session.disconnect();
   }

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import ctypes
-import gc
 import time
 import tracemalloc
 from typing import Iterator
@@ -32,9 +31,3 @@ def tracing() -> Iterator[None]:
         yield
     finally:
         tracemalloc.stop()
-
-
-def survivors() -> tracemalloc.Snapshot:
-    """What was allocated since tracing started and is still reachable."""
-    gc.collect()
-    return tracemalloc.take_snapshot()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import marshal
 import threading
 
-from . import idle_memory
+from . import attribution, idle_memory
 from .json_files import collector_paused, read_json
 
 TYPE_CHECKING = False
@@ -20,10 +20,10 @@ _HUGE = 32 * 1024 * 1024
 
 def with_changes(value: "Dict[str, Any]", changes: "Dict[str, Any]") -> "Dict[str, Any]":
     """The next version of a document. What did not change is the same object in both, and the older one stays as it is."""
-    value = dict(value)
+    value = attribution.call(dict, value)
     value.update(changes.get("set") or {})
     for name, elements in (changes.get("items") or {}).items():
-        items = list(value[name])
+        items = attribution.call(list, value[name])
         for index, element in elements:
             if index == len(items):
                 items.append(element)
@@ -53,7 +53,7 @@ class _Copy:
         if self.packed is None:
             self.packed = marshal.dumps(self.value)
         with collector_paused(len(self.packed)):
-            return marshal.loads(self.packed)
+            return attribution.unpack(self.packed)
 
 
 class Documents:

@@ -15,11 +15,12 @@ class ProfileRequests:
     def __init__(self, connection: Connection):
         self._connection = connection
         self._running: dict[int, Profile] = {}
+        self.folder = ""  # The directory of the module's code, as soon as it is known.
 
     def start(self, number: int, params: dict[str, Any]) -> None:
         from .profiler import Profile  # A module that is never profiled does not pay for this import.
 
-        self._running[number] = Profile(params)
+        self._running[number] = Profile(params, self.folder)
         threading.Thread(target=self._run, args=(number,), name="mgr.profile", daemon=True).start()
 
     def cancel(self, number: int) -> None:

@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 import errno
-import os
 import threading
 import time
 from collections import Counter, defaultdict
 from typing import Any, Iterator, NamedTuple
 
 from .errors import HostError, describe
-from .stacks import Frame, Stack, current_stacks
+from .stacks import Frame, Stack, current_stacks, thread_clocks
 from .wire import Connection, encode
 
 _INTERVAL = 0.01
 _LONG_CALL_MICROSECONDS = 100_000
 _UNSAMPLED: Stack = (("(between samples)", "", 0),)
-
-# A snapshot copies tracemalloc's tables, and then creates Python objects for each traced block.
-_SNAPSHOT_FACTOR = 6
 
 
 class Sample(NamedTuple):
@@ -31,11 +27,13 @@ class Sample(NamedTuple):
 class Profile:
     """One `profile` request."""
 
-    def __init__(self, params: dict[str, Any]):
+    def __init__(self, params: dict[str, Any], folder: str):
         self._params = params
+        self._folder = folder
         self._deadline = time.monotonic() + params["duration_ms"] / 1000
         self._cancelled = False
         self._truncated = False
+        self._note = ""
 
     def cancel(self) -> None:
         self._cancelled = True
@@ -68,9 +66,9 @@ class Profile:
         long_calls: Counter[Stack] = Counter()
         known_frames: dict[Frame, Frame] = {}
         previous: dict[int, tuple[Stack, int]] = {}
-        clocks = _thread_clocks()
+        clocks = thread_clocks()
         for _ in self._ticks():
-            earlier, clocks = clocks, _thread_clocks()
+            earlier, clocks = clocks, thread_clocks()
             used = {key[0]: now - earlier.get(key, 0) for key, now in clocks.items() if now > earlier.get(key, 0)}
             stacks = current_stacks(self._params["max_depth"], used)
 
@@ -95,38 +93,19 @@ class Profile:
         return samples
 
     def _memory(self) -> list[Sample]:
-        import tracemalloc
-        from . import allocation_trace
+        from .memory_profile import MemoryProfile
 
-        with allocation_trace.tracing():
-            for _ in self._ticks():
-                self._truncated = tracemalloc.get_tracemalloc_memory() * _SNAPSHOT_FACTOR > self._params["max_bytes"]
-            if self._cancelled:
-                return []
-            snapshot = allocation_trace.survivors()
-        lines = ((statistic.traceback[0], statistic) for statistic in snapshot.statistics("lineno"))
-        return [Sample((("", line.filename, line.lineno),), statistic.size, objects=statistic.count)
-                for line, statistic in lines if line.filename not in (__file__, allocation_trace.__file__, tracemalloc.__file__)]
+        profile = MemoryProfile(self._folder, self._params["max_bytes"], self._stop_early)
+        lines = ((statistic.traceback[0], statistic) for statistic in profile.collect(self._ticks(), lambda: not self._cancelled))
+        return [Sample((("", line.filename, line.lineno),), statistic.size, objects=statistic.count) for line, statistic in lines]
+
+    def _stop_early(self, note: str) -> None:
+        self._truncated = True
+        self._note = note or self._note
 
     def _result(self, samples: list[Sample]) -> dict[str, Any]:
         indexes: dict[Frame, int] = {}
         largest = sorted(samples, key=lambda sample: -sample.value)[:self._params["max_samples"]]
         rows = [dict(sample._asdict(), stack=[indexes.setdefault(frame, len(indexes)) for frame in sample.stack]) for sample in largest]
         frames = [{"name": name, "file": file, "line": line} for name, file, line in indexes]
-        return {"frames": frames, "samples": rows, "truncated": self._truncated}
-
-
-def _thread_clocks() -> dict[tuple[int, int], int]:
-    """The CPU time of each other thread in microseconds, by Python's ID and the kernel's. Python reuses its IDs at once."""
-    clocks = {}
-    for thread in threading.enumerate():
-        # After a fork, the main thread still has its parent's native ID.
-        task = os.getpid() if thread is threading.main_thread() else getattr(thread, "native_id", None)
-        if task is None or thread.ident is None or thread is threading.current_thread():
-            continue
-        try:
-            # This is Linux's ID for a thread's clock. time.pthread_getcpuclockid can crash if the thread has just exited.
-            clocks[thread.ident, task] = time.clock_gettime_ns((~task << 3) | 6) // 1000
-        except OSError:
-            continue
-    return clocks
+        return {"frames": frames, "samples": rows, "truncated": self._truncated, "note": self._note}

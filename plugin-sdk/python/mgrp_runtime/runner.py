@@ -230,6 +230,7 @@ class Runner:
         name = params["module"]
         location = name, params["path"], params.get("entry")
         plugin: Plugin = scope.current().private_plugin(*location) or Plugin(*location)
+        self._profiles.folder = plugin.path
         plugin.put_on_path(self._sdk_path, params.get("rules", [LIBRARIES_FIRST]))  # mgrp 0.7 names no rules
         lost = scope.current().lost_commands = lost_commands.LostCommands(plugin.path)
         try:
@@ -268,7 +269,7 @@ class Runner:
         self._handlers = declared.handlers
         wire = declared.wire(can_run, reason, self._host.metrics.complete())
         scope.current().lost_commands = None
-        uses = plugin.own_files.level_uses()
+        uses = plugin.level_uses()
         if messages := lost.find(cls, self._module, wire["commands"]):
             uses[lost_commands.RULE] = messages
         if uses:

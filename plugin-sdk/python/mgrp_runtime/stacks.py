@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import contextlib
 import gc
+import os
 import sys
 import threading
+import time
 from collections.abc import Container, Iterator
 from types import FrameType
 
@@ -25,6 +27,22 @@ def current_stacks(max_depth: int, threads: Container[int] | None = None) -> dic
     """Returns the stacks of these threads, or of all, by thread ID."""
     with _without_gc():
         return {ident: _stack_of(frame, max_depth) for ident, frame in sys._current_frames().items() if threads is None or ident in threads}
+
+
+def thread_clocks() -> dict[tuple[int, int], int]:
+    """The CPU time of each other thread in microseconds, by Python's ID and the kernel's. Python reuses its IDs at once."""
+    clocks = {}
+    for thread in threading.enumerate():
+        # After a fork, the main thread still has its parent's native ID.
+        task = os.getpid() if thread is threading.main_thread() else getattr(thread, "native_id", None)
+        if task is None or thread.ident is None or thread is threading.current_thread():
+            continue
+        try:
+            # This is Linux's ID for a thread's clock. time.pthread_getcpuclockid can crash if the thread has just exited.
+            clocks[thread.ident, task] = time.clock_gettime_ns((~task << 3) | 6) // 1000
+        except OSError:
+            continue
+    return clocks
 
 
 @contextlib.contextmanager

@@ -12,7 +12,7 @@ import sys
 import threading
 from _thread import allocate_lock
 
-from . import message_files
+from . import attribution, message_files
 from .errors import CALL_FAILED, PARSE_ERROR, HostError
 from .kept_sockets import KeptSockets
 from .tables import json_default
@@ -97,7 +97,7 @@ class Connection:
             raise HostError("the manager did not respond to %s within %g seconds" % (method, timeout), errno.ETIMEDOUT)
         if call.error is not None:
             raise HostError.from_wire(method, call.error)
-        return call.result
+        return attribution.adopt(call.result)
 
     def post(self, method: str, params: "Any", done: "Callable[[Any, Any], None]") -> None:
         """Call the host and go on; `done(result, error)` runs on the reading thread and must not wait."""

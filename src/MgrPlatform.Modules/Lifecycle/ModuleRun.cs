@@ -50,6 +50,7 @@ internal sealed class ModuleRun
     private int _waiting;
     private (Task Response, long SentAt)? _ping;
     private long _hostStalledAt = long.MinValue;
+    private long _profiledAt = long.MinValue;
     private bool _stacksDumped;
 
     public ModuleRun(
@@ -258,6 +259,12 @@ internal sealed class ModuleRun
             return null;
         }
 
+        // A profile can slow a module several times over, so the waits that lead to a kill start again after it.
+        if (_runner.Sampler?.Slowdown is not null)
+        {
+            _profiledAt = _time.GetTimestamp();
+        }
+
         var stuck = _inFlight.Values.OrderBy(command => command.Started).FirstOrDefault();
         if (stuck is not null)
         {
@@ -269,7 +276,8 @@ internal sealed class ModuleRun
 
             var deadline = limits.CommandDeadline;
             var elapsed = _time.GetElapsedTime(stuck.Started);
-            if (elapsed > deadline + TimeSpan.FromSeconds(Math.Max(options.StuckGrace.TotalSeconds, Math.Min(deadline.TotalSeconds, 60))))
+            var grace = TimeSpan.FromSeconds(Math.Max(options.StuckGrace.TotalSeconds, Math.Min(deadline.TotalSeconds, 60)));
+            if (_time.GetElapsedTime(Math.Max(stuck.Started, _profiledAt)) > deadline + grace)
             {
                 return $"command '{stuck.Prefix}' was still running after {elapsed.TotalSeconds:0} s "
                     + $"(deadline {deadline.TotalSeconds:0.#} s)";
@@ -304,7 +312,7 @@ internal sealed class ModuleRun
             return null;
         }
 
-        var silence = _time.GetElapsedTime(Math.Max(sent, _hostStalledAt));
+        var silence = _time.GetElapsedTime(Math.Max(sent, Math.Max(_hostStalledAt, _profiledAt)));
         if (silence > timeout / 2 && !_stacksDumped)
         {
             _stacksDumped = true;

@@ -89,7 +89,7 @@ internal sealed class ProfileCommand(HostEnvironment env, ModuleDirectory module
         using var stop = new CancellationTokenSource();
         try
         {
-            var measuring = sampler.MeasureAsync(kind, duration, budget, stop.Token);
+            var measuring = sampler.MeasureAsync(kind, duration, budget, env.Time, stop.Token);
             var subject = kind == ProfileKind.Cpu ? "CPU time" : "memory";
             agent.Log.Write(LogLevel.Information, ModuleLog.HostSource, $"profiling its {subject} for {duration.TotalSeconds:0} s");
             if (await Task.WhenAny(measuring, run.Closed).WaitAsync(duration + ResultTimeout, env.Time, cancellationToken) != measuring)

@@ -58,6 +58,7 @@ internal static class ProfileOutput
 
         json["seconds"] = Seconds(report.Elapsed);
         json["truncated"] = report.Profile.IsTruncated;
+        json["note"] = NoteOf(report);
         json["cpu_seconds"] = report.ProcessCpuTime?.TotalSeconds;
         json["rss_bytes"] = report.ResidentBytes;
         json["unit"] = report.Kind == ProfileKind.Cpu ? "microseconds" : "bytes";
@@ -79,7 +80,7 @@ internal static class ProfileOutput
 
     private static string NoteOf(ProfileReport report) => report switch
     {
-        { Profile.IsTruncated: true } => "The profile ended early to limit the profiler's own memory.",
+        { Profile.IsTruncated: true } => $"The profile ended early to limit the profiler's own memory. {report.Profile.Note}".TrimEnd(),
         { Kind: ProfileKind.Cpu, ProcessCpuTime: { } used } when used - TimeSpan.FromMicroseconds(report.Total) > report.Elapsed / 2 =>
             $"The samples miss much of the CPU time, which native code may have used. Try 'ceph module profile {report.Module} stacks'.",
         _ => "",

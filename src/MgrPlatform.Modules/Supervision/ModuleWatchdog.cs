@@ -5,6 +5,7 @@ using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Sampling;
 using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -47,6 +48,9 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         foreach (var agent in modules.All)
         {
             var run = agent.Loaded;
+
+            // The factor is read first, because a profile that ends meanwhile would leave its memory in the measurement.
+            var memoryFactor = run is null ? 1 : ProfileRules.MemoryFactor(run.Runner);
             var usage = run?.Runner.Usage;
             agent.Account.Update(usage, elapsed, now);
             var candidates = agent.Runs.Initializer.Loading;
@@ -76,8 +80,8 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
                 run?.NoteHostStall();
             }
 
-            if (run is not null
-                && (FindExcess(agent.Name, run.Runner, usage, limits, "") ?? dataExcess ?? run.FindFault(env.Options)) is { } fault)
+            var excess = run is null ? null : FindExcess(agent.Name, run.Runner, usage, limits, "", memoryFactor);
+            if (run is not null && (excess ?? dataExcess ?? run.FindFault(env.Options)) is { } fault)
             {
                 agent.Fault(run.Number, fault);
             }
@@ -130,14 +134,14 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         env.Clock() - lastWatch > (signals.WasIdle ? env.Options.IdleInterval : env.Options.AccountInterval) + MaxPause
         || ThreadPool.PendingWorkItemCount > OverloadedWorkItems;
 
-    private static string? FindExcess(string module, IRunner runner, ProcessUsage? usage, PluginLimits limits, string when)
+    private static string? FindExcess(string module, IRunner runner, ProcessUsage? usage, PluginLimits limits, string when, int factor = 1)
     {
         if (!runner.HasOwnLimits || usage is not { } used)
         {
             return null;
         }
 
-        if (used.ResidentBytes > limits.MemoryMib * Mebibyte)
+        if (used.ResidentBytes > limits.MemoryMib * Mebibyte * factor)
         {
             return $"it used {used.ResidentBytes / Mebibyte} MiB of memory{when}; its limit is {limits.MemoryMib} MiB "
                 + (runner.Heap?.Advice ?? Advice(module, OperatorLimits.Memory));

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Runtimes.Sampling;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 
@@ -12,6 +13,10 @@ internal sealed class FakeRunner : IRunner
     private readonly List<Call> _calls = [];
 
     public int? ProcessId => null;
+
+    public RunSampler? Sampler { get; set; }
+
+    RunSampler? IRunner.Sampler => Sampler;
 
     public Task<string> Ended => _ended.Task;
 

@@ -6,6 +6,8 @@ using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Sampling;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Testing;
@@ -245,6 +247,23 @@ public sealed class ModuleRunTests : IAsyncDisposable
         _time.Advance(TimeSpan.FromSeconds(2));
 
         Assert.Equal("it has not responded for 61 s (possibly an infinite loop or a blocking call)", run.FindFault(Options));
+    }
+
+    [Theory]
+    [InlineData(false, "it has not responded for 61 s")]
+    [InlineData(true, "command 'slow' was still running after 241 s")]
+    public void A_profile_postpones_a_kill_until_two_minutes_after_its_planned_end(bool hasCommand, string fault)
+    {
+        _runner.Sampler = new RunSampler(new RunnerStart(_run.Plugin, 1, Calls: null!, _log), _runner.Begin);
+        _ = _runner.Sampler.MeasureAsync(ProfileKind.Memory, TimeSpan.FromSeconds(61), 1 << 20, _time, CancellationToken.None);
+        _ = hasCommand ? _run.ExecuteAsync(Request("slow"), session: 1, CancellationToken.None) : Task.CompletedTask;
+        Assert.Null(_run.FindFault(Options));
+
+        _time.Advance(TimeSpan.FromSeconds(180));
+        Assert.Null(_run.FindFault(Options));
+
+        _time.Advance(TimeSpan.FromSeconds(61));
+        Assert.StartsWith(fault, _run.FindFault(Options), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -183,6 +183,34 @@ public sealed class ProfileTests
         Assert.Equal("System.Object[]", await probe.DoAsync("planted", "leak"));
     }
 
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_profile_of_deep_and_varied_stacks_stays_within_the_memory_limit_of_Node()
+    {
+        await using var probe = await ProbeHost.StartAsync("node", change: Limit("memory_mib", 160));
+        await probe.DoAsync("planted", "branch");
+
+        var cpu = await ProfileAsync(probe, "cpu", 10, Token);
+
+        Assert.Contains("planted.mjs", FirstLocation(cpu), StringComparison.Ordinal);
+        Assert.Equal(0, probe.Status.Restarts);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task Python_survives_a_native_call_whose_traces_exceed_its_memory_limit()
+    {
+        await using var probe = await ProbeHost.StartAsync("python", change: Limit("memory_mib", 128));
+        var memory = ProfileAsync(probe, "memory", 240, Token);
+        await UntilLoggedAsync(probe, "for 240 s");
+
+        await probe.DoAsync("planted", "crowd");
+
+        Assert.Matches(@"ended early .* near planted\.py:\d+", $"{JsonNode.Parse((await memory).OutputText)!["note"]}");
+        await probe.DoAsync("planted", "leak");
+        Assert.Equal(0, probe.Status.Restarts);
+    }
+
     private static Action<JsonObject> Limit(string name, int value) => manifest => manifest["limits"] = new JsonObject { [name] = value };
 
     private static Task<ModuleStatus> UntilLoggedAsync(ProbeHost probe, string text) =>

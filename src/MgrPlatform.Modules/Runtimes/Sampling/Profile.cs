@@ -16,6 +16,9 @@ internal sealed record Profile(IReadOnlyList<ProfileSample> Samples, bool IsTrun
     private const int MaxTextLength = 200;
     private const double MaxValue = 1e14; // The sum of all samples cannot overflow.
 
+    /// <summary>The runner's reason for stopping early; empty if it gave none.</summary>
+    public string Note { get; init; } = "";
+
     /// <param name="folder">Files in this directory get relative paths.</param>
     /// <param name="mask">Removes secrets, which a module could have put into the name of a thread or function.</param>
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
@@ -28,7 +31,10 @@ internal sealed record Profile(IReadOnlyList<ProfileSample> Samples, bool IsTrun
 
         var frames = Objects(result, "frames", MaxFrames).ConvertAll(ReadFrame);
         var samples = Objects(result, "samples", maxSamples).Select(ReadSample).Where(static sample => sample.Value > 0);
-        return new Profile([.. samples], Flag(result, "truncated", "", fallback: false));
+        return new Profile([.. samples], Flag(result, "truncated", "", fallback: false))
+        {
+            Note = Clean(Text(result, "note", "", "")),
+        };
 
         string Clean(string text) => ModuleText.Cut(mask(text), MaxTextLength);
 

@@ -24,6 +24,12 @@ internal static class ProfileRules
         return problem is null ? runner.Sampler! : throw new CommandException(Errno.NotSupported, problem);
     }
 
+    /// <summary>
+    /// The multiple of its memory limit that a run may use now. Python cannot stop tracing inside a native call, and the traces of that
+    /// call's objects take about twice as much memory as the objects.
+    /// </summary>
+    public static int MemoryFactor(IRunner runner) => runner is { Engine: "python", Sampler.Slowdown: ProfileKind.Memory } ? 3 : 1;
+
     /// <summary>Half of the memory that is left before the module would be killed. The module itself may need the other half.</summary>
     /// <param name="cgroup">Null if the host has no memory limit.</param>
     public static long MemoryBudget(IRunner runner, ProfileKind kind, string module, long usedBytes, int limitMib, CgroupMemory? cgroup)

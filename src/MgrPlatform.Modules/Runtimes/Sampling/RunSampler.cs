@@ -15,12 +15,28 @@ internal sealed class RunSampler(RunnerStart start, Func<string, Action<Utf8Json
     private const int UnknownMethod = -38;
     private const int MaxErrorLength = 500;
 
+    /// <summary>How long after a profile's planned end a slowed native call may still be running.</summary>
+    private static readonly TimeSpan MaxOverrun = TimeSpan.FromMinutes(2);
+
     private readonly Lock _lock = new();
     private Task<Profile>? _stacks;
     private Task<Profile>? _measurement;
+    private (ProfileKind Kind, TimeProvider Time, long Started, TimeSpan Duration) _last;
 
     /// <summary>Completes when no CPU or memory profile is in progress.</summary>
     public Task Idle => _measurement ?? Task.CompletedTask;
+
+    /// <summary>The profile that slows the run now. It becomes null even if the runner never responds, so a hang is still ended.</summary>
+    public ProfileKind? Slowdown
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return !Idle.IsCompleted && _last.Time.GetElapsedTime(_last.Started) < _last.Duration + MaxOverrun ? _last.Kind : null;
+            }
+        }
+    }
 
     public Task<Profile> StacksAsync()
     {
@@ -33,13 +49,17 @@ internal sealed class RunSampler(RunnerStart start, Func<string, Action<Utf8Json
     }
 
     /// <param name="stop">Makes the runner stop and respond early.</param>
-    public Task<Profile> MeasureAsync(ProfileKind kind, TimeSpan duration, long maxBytes, CancellationToken stop)
+    public Task<Profile> MeasureAsync(ProfileKind kind, TimeSpan duration, long maxBytes, TimeProvider time, CancellationToken stop)
     {
         lock (_lock)
         {
-            return Idle.IsCompleted
-                ? _measurement = CallAsync(kind, duration, maxBytes, stop)
-                : throw new CommandException(Errno.Busy, "another profile of it is in progress; try again later");
+            if (!Idle.IsCompleted)
+            {
+                throw new CommandException(Errno.Busy, "another profile of it is in progress; try again later");
+            }
+
+            _last = (kind, time, time.GetTimestamp(), duration);
+            return _measurement = CallAsync(kind, duration, maxBytes, stop);
         }
     }
 

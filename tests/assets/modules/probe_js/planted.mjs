@@ -30,5 +30,23 @@ export function planted(fault) {
     leakingFunction();
     return new Array(25_000).fill(total).length;
   }
+  if (fault === 'branch') {
+    setInterval(() => left(200), 0);
+    return total;
+  }
   return blockedHandler('planted-value');
+}
+
+/** Nearly every call has another stack. @param {number} depth @returns {number} */
+function left(depth) {
+  if (depth === 0) {
+    hotFunction();
+    return 0;
+  }
+  return (Math.random() < 0.5 ? left(depth - 1) : right(depth - 1)) + 1;
+}
+
+/** @param {number} depth @returns {number} */
+function right(depth) {
+  return depth === 0 ? left(0) : (Math.random() < 0.5 ? left(depth - 1) : right(depth - 1)) + 2;
 }

@@ -35,5 +35,17 @@ def run(fault: str) -> None:
         leak()
     elif fault == "hold_gil":
         re.match("(a+)+$", "a" * 64 + "b")
+    elif fault == "crowd":
+        crowd()
     else:
         blocked_handler("planted-value")
+
+
+def crowd() -> None:
+    """Creates 60 MiB of objects in one native call during a memory profile."""
+    import tracemalloc
+    while not tracemalloc.is_tracing():
+        time.sleep(0.01)
+    vars(crowd)["kept"] = list(range(1_500_000))
+    while tracemalloc.is_tracing():
+        time.sleep(0.01)
