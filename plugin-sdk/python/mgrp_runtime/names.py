@@ -64,17 +64,8 @@ def MgrModuleRecoverDB(func: _F) -> _F:
     return func
 
 
-class _Expose:
-    def __call__(self, func: _F) -> _F:
-        setattr(func, "__ATTR_EXPOSE__", True)
-        return func
-
-    def get(self, func: Callable[..., Any]) -> bool:
-        return getattr(func, "__ATTR_EXPOSE__", False)
-
-
 class API:
-    """Marks the methods that Ceph's `cli_api` module turns into commands, and their permissions. `get` reads a mark."""
+    """Marks the methods that Ceph's `cli_api` module turns into commands, and their permissions. `expose.get` reads the mark."""
 
     class perm:
         def __init__(self, value: str = "r"):
@@ -88,7 +79,13 @@ class API:
         def get(func: Callable[..., Any]) -> str:
             return getattr(func, "__ATTR_PERM__", "r")
 
-    expose = _Expose()
+    @staticmethod
+    def expose(func: _F) -> _F:
+        setattr(func, "__ATTR_EXPOSE__", True)
+        return func
+
+
+setattr(API.expose, "get", lambda func: getattr(func, "__ATTR_EXPOSE__", False))
 
 
 def CLIRequiresDB(func: _F) -> _F:

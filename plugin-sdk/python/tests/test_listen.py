@@ -9,6 +9,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
 import test_features  # noqa: E402
 from mgrp import listen  # noqa: E402
+from mgrp_runtime.kept_sockets import KeptSockets  # noqa: E402
 
 
 class Listen(test_features.ModuleTest):
@@ -16,6 +17,15 @@ class Listen(test_features.ModuleTest):
         self.load("", '{"keep_ports": true}', strict=True)
         with listen("localhost", 0) as server, socket.create_connection(server.getsockname()) as client, server.accept()[0] as peer:
             self.assertEqual(client.getsockname(), peer.getpeername())
+
+    def test_a_run_that_ends_in_a_shared_process_loses_every_descriptor_of_its_socket(self):
+        sockets = KeptSockets(lambda method, params: {"id": 1, "runner_binds": True})
+        original = sockets.listen("127.0.0.1", 0)
+        address = original.getsockname()
+        with original.dup(), socket.socket(fileno=original.detach()):
+            socket.create_connection(address).close()
+            sockets.withdraw()
+            self.assertRaises(ConnectionRefusedError, socket.create_connection, address)
 
     def test_the_call_needs_the_manifest_field(self):
         self.load("", "{}", strict=True)

@@ -18,6 +18,7 @@ public sealed class KeptPortTests
         import os, socket, ssl, subprocess
         from mgr_module import CLIWriteCommand, MgrModule
         from mgrp import listen
+        from mgrp_runtime.host import current
 
         held = []
 
@@ -141,6 +142,7 @@ public sealed class KeptPortTests
     [Theory]
     [InlineData("wrap(), held.pop().close()")]
     [InlineData("os.close(held.pop().detach())")]
+    [InlineData("held.pop().close(), current()._channel.notify('listener_closed', {'id': 1})")] // As the SDK of mgrp 0.8 does.
     [InlineData("held.insert(0, start_child()), held.pop().close()")]
     public async Task A_run_gets_its_port_again_with_the_waiting_clients_once_it_has_closed_it(string code)
     {
