@@ -37,7 +37,9 @@ public sealed class TranscriptTests
             .Select(line => line.ContainsKey("log") ? "runner.log" : $"{line["from"]}.{line["message"]?["method"]}");
 
         Assert.Contains("runner.get", ProtocolSchema.Methods);
-        Assert.Empty(ProtocolSchema.Methods.Except(played));
+
+        // Only the SDKs of mgrp 0.8 send this notification, and the host ignores it.
+        Assert.Equal(["runner.listener_closed"], ProtocolSchema.Methods.Except(played));
     });
 
     [Theory]
