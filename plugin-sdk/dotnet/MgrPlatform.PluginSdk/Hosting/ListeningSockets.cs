@@ -61,7 +61,7 @@ internal sealed class ListeningSockets(IHostChannel channel)
         ?? Replies.Member(reply, "descriptor")?.GetInt32()
         ?? throw new SocketException((int)SocketError.TooManyOpenSockets);
 
-    private KeptSocket Bind(IPEndPoint endPoint)
+    private static KeptSocket Bind(IPEndPoint endPoint)
     {
         using var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
         if (endPoint.Address.Equals(IPAddress.IPv6Any))
