@@ -47,6 +47,11 @@ internal sealed class ApplyCommand
             report.Problems.Add(error as ApplyException ?? new ApplyException(0, error.Message));
         }
 
+        foreach (var warning in report.Warnings)
+        {
+            await parsed.InvocationConfiguration.Error.WriteLineAsync($"mgrp: warning: {ControlCharacters.Replace(warning)}");
+        }
+
         foreach (var problem in report.Problems.OrderBy(static problem => problem.Line))
         {
             var place = problem.Line > 0 ? $"{parsed.GetValue(_file)}:{problem.Line}: " : "";

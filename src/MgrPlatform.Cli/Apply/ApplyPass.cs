@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Cli.Apply;
 
@@ -9,15 +9,12 @@ namespace MgrPlatform.Cli.Apply;
 /// <param name="isDryRun">The pass only reports its steps, and continues after a mistake to find the others.</param>
 internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool isDryRun, bool grants)
 {
-    /// <summary>A module is running before its <c>serve</c> has begun, and that is where a wrong port or address fails.</summary>
-    private static readonly TimeSpan WatchTime = TimeSpan.FromSeconds(3);
-
-    private readonly HashSet<string> _pending = [];
-    private readonly List<(WantedModule Module, int Restarts)> _started = [];
+    private readonly PlannedModules _planned = new();
+    private readonly ModuleVerdicts _verdicts = new(client, report);
 
     public async Task RunAsync(IEnumerable<WantedModule> modules)
     {
-        foreach (var wanted in modules)
+        foreach (var wanted in modules.TakeWhile(_ => !isDryRun || report.Problems.Count < ApplyReport.MaxProblems))
         {
             try
             {
@@ -29,7 +26,7 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
             }
         }
 
-        await WatchStartedAsync();
+        await _verdicts.ConcludeAsync();
     }
 
     private static bool IsEnabled(JsonNode? info) => (bool?)info?["enabled"] == true;
@@ -37,10 +34,16 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
     private async Task ApplyAsync(WantedModule wanted)
     {
         var info = await client.FindSettledAsync(wanted);
-        var package = await PackageStep.PlanAsync(client, wanted, info, grants, _pending);
-        if (isDryRun && wanted.IsEnabled && (package is not null || !IsEnabled(info)))
+        var package = await PackageStep.PlanAsync(client, wanted, info, grants, _planned);
+        if (isDryRun && (package is not null || IsEnabled(info) != wanted.IsEnabled))
         {
-            _pending.Add(wanted.Name);
+            _planned.Add(wanted, package is null ? (string?)info?["version"] : package.Version);
+        }
+
+        // An always-on module that has no code yet is unknown to the host, and would start as soon as it is installed.
+        if (isDryRun && !wanted.IsEnabled && (info is null || IsEnabled(info)))
+        {
+            await MonitorRefusals.CheckDisableAsync(client, wanted);
         }
 
         // What restricts the module comes first, so that neither new code nor new options act when the file forbids that.
@@ -55,35 +58,97 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
             await SetModeAsync(wanted, info);
         }
 
-        if (package is not null)
+        if (package is not null && isDryRun)
         {
-            await InstallAsync(wanted, package);
-            info = await client.FindSettledAsync(wanted);
+            report.Add(wanted.Name, package.Description, package.Notes);
+        }
+        else if (package is not null)
+        {
+            info = await InstallAsync(wanted, package, info);
         }
 
+        var changesBeforeOptions = report.Count;
         if (wanted.Options.Count > 0)
         {
             var current = info is null && isDryRun ? null : await client.ReadOptionsAsync(wanted);
             await SetOptionsAsync(wanted, current, isReplaced: isDryRun && package is not null);
         }
 
+        var changesOptions = report.Count > changesBeforeOptions;
         if (!observesFirst)
         {
             await SetModeAsync(wanted, info);
         }
 
-        if (wanted.IsEnabled)
+        if (wanted.IsEnabled && isDryRun)
+        {
+            await PredictEnabledAsync(wanted, info, package, changesOptions);
+            await SetEnabledAsync(wanted, info);
+        }
+        else if (wanted.IsEnabled)
         {
             await SetEnabledAsync(wanted, info);
-            await CheckRunningAsync(wanted);
+            await _verdicts.AddAsync(wanted);
         }
     }
 
-    private async Task InstallAsync(WantedModule wanted, PackageStep package)
+    /// <returns>The output of <c>module info</c> afterwards.</returns>
+    private async Task<JsonNode?> InstallAsync(WantedModule wanted, PackageStep package, JsonNode? before)
     {
-        var output = isDryRun ? "" : (await client.RunAsync(wanted.Line, package.Command, package.Input)).OutputText;
-        var remarks = output.Split('\n').Where(static line => line.Split(':')[0] is "warning" or "error");
-        report.Add(wanted.Name, package.Description, [.. package.Notes, .. remarks]);
+        var oldOptions = before is null || wanted.Options.Count == 0 ? null : await client.ReadOptionsAsync(wanted);
+        var result = await SendChangeAsync(wanted, package.Command, package.Input, package.Description);
+        if (result.IsSuccess)
+        {
+            var remarks = result.OutputText.Split('\n').Where(static line => line.Split(':')[0] is "warning" or "error");
+            report.Add(wanted.Name, package.Description, [.. package.Notes, .. remarks]);
+        }
+        else
+        {
+            // Only the host knows whether it has undone the step.
+            var left = await client.FindAsync(wanted);
+            if (ModuleClient.ChecksumIn(left) != ModuleClient.ChecksumIn(before))
+            {
+                ReportFailedStep(wanted, package, left);
+                await ReportArrivedOptionsAsync(wanted, oldOptions, left);
+            }
+
+            throw StepFailure.Of(wanted.Line, package.Command, result);
+        }
+
+        var after = await client.FindSettledAsync(wanted);
+        await ReportArrivedOptionsAsync(wanted, oldOptions, after);
+        return after;
+    }
+
+    private void ReportFailedStep(WantedModule wanted, PackageStep package, JsonNode? info)
+    {
+        if (ModuleClient.ChecksumIn(info) == package.Sha256)
+        {
+            report.Add(wanted.Name, package.Description, [.. package.Notes, "warning: the step failed, but this package stays installed"]);
+        }
+        else
+        {
+            var version = (string?)info?["package"]?["version"];
+            report.Add(wanted.Name, version is null ? "lose its package" : $"return to {version}", []);
+        }
+    }
+
+    /// <summary>Reports the options that the host has set together with the code.</summary>
+    private async Task ReportArrivedOptionsAsync(WantedModule wanted, CurrentOptions? before, JsonNode? info)
+    {
+        if (wanted.Options.Count == 0 || ModuleClient.IsOldHost(info))
+        {
+            return;
+        }
+
+        var after = await client.ReadOptionsAsync(wanted);
+        foreach (var option in wanted.Options)
+        {
+            if (after.FindStored(option) is { } value && value != before?.FindStored(option))
+            {
+                report.Add(wanted.Name, after.Describe(option, value), []);
+            }
+        }
     }
 
     /// <param name="current">Null if the module is not installed yet.</param>
@@ -190,51 +255,41 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
         bool IsDone(JsonNode? now) => IsEnabled(now) == wanted.IsEnabled;
     }
 
-    /// <summary>A module that does not run fails the command, but does not keep the next entries from being applied.</summary>
-    private async Task CheckRunningAsync(WantedModule wanted)
+    /// <summary>Only a module from a directory is checked by the monitors, because a package is enabled with <c>--force</c>.</summary>
+    private async Task PredictEnabledAsync(WantedModule wanted, JsonNode? info, PackageStep? package, bool changesOptions)
     {
-        if (isDryRun)
+        if (!IsEnabled(info) && package is null && info?["package"] is null)
         {
-            return;
+            await MonitorRefusals.CheckEnableAsync(client, wanted, changesOptions);
         }
-
-        var info = await client.FindSettledAsync(wanted);
-        if (!IsRunning(info) && report.HasChanged(wanted.Name))
+        else if (IsEnabled(info) && !report.HasChanged(wanted.Name) && (bool?)info?["works"] == false)
         {
-            // The change may have removed the cause, but a failed module is not always restarted at once.
-            await client.SendAsync(ModuleClient.Command("module reload", wanted));
-            info = await client.FindSettledAsync(wanted);
-        }
-
-        if (!IsRunning(info))
-        {
-            report.Problems.Add(new ApplyException(wanted.Line, $"{wanted.Name} does not run ({info?["state"]}): {info?["reason"]}"));
-        }
-        else if (report.HasChanged(wanted.Name))
-        {
-            _started.Add((wanted, (int)info!["restarts"]!));
-        }
-
-        static bool IsRunning(JsonNode? info) => (string?)info?["state"] == "running";
-    }
-
-    private async Task WatchStartedAsync()
-    {
-        var watch = Stopwatch.StartNew();
-        foreach (var (wanted, restarts) in _started)
-        {
-            bool HasFailed(JsonNode? info) => (int?)info?["restarts"] > restarts;
-            var info = await client.PollAsync(() => client.FindAsync(wanted), now => HasFailed(now) || watch.Elapsed >= WatchTime);
-            if (HasFailed(info))
-            {
-                report.Problems.Add(new ApplyException(wanted.Line, $"{wanted.Name} failed after its start: {info!["last_error"]}"));
-            }
+            report.Warnings.Add($"the file changes nothing for {wanted.Name}, which does not work now: {info!["not_working"]}");
         }
     }
 
     private async Task ChangeAsync(WantedModule wanted, JsonObject command, string description)
     {
-        var status = isDryRun ? "" : (await client.RunAsync(wanted.Line, command)).Status;
-        report.Add(wanted.Name, description, status.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        var result = isDryRun ? CommandResult.Done : await SendChangeAsync(wanted, command, default, description);
+        if (!result.IsSuccess)
+        {
+            throw StepFailure.Of(wanted.Line, command, result);
+        }
+
+        report.Add(wanted.Name, description, result.Status.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+    }
+
+    private async Task<CommandResult> SendChangeAsync(
+        WantedModule wanted, JsonObject command, ReadOnlyMemory<byte> input, string description)
+    {
+        try
+        {
+            return await client.SendAsync(command, input);
+        }
+        catch (Exception error) when (error is TimeoutException or IOException or CommandLineException)
+        {
+            report.Add(wanted.Name, description, ["warning: there was no reply, so this change may or may not have been made"]);
+            throw;
+        }
     }
 }

@@ -7,9 +7,18 @@ namespace MgrPlatform.Cli.Apply;
 /// <param name="progress">Gets each change at once, so that an interrupted command has shown what it did.</param>
 internal sealed class ApplyReport(TextWriter progress)
 {
+    /// <summary>With YAML aliases, a small file can repeat a mistake millions of times.</summary>
+    public const int MaxProblems = 100;
+
     private readonly List<(string Module, string Text, IReadOnlyList<string> Notes)> _changes = [];
 
     public List<ApplyException> Problems { get; } = [];
+
+    /// <summary>These do not fail the command.</summary>
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>The number of changes.</summary>
+    public int Count => _changes.Count;
 
     public bool HasChanged(string module) => _changes.Exists(change => change.Module == module);
 

@@ -25,9 +25,12 @@ internal sealed class CurrentOptions(string module, JsonArray rows)
 
         var text = _table.Find(option.Key)?.Type == "bool" && option.AsBoolean() is { } flag ? $"{(JsonNode)flag}" : option.Text!;
         var wanted = _table.Parse(option.Key, text, out var error) ?? throw new ApplyException(option.Line, error);
-        var stored = Flag(option, "is_set") ? _table.Parse(option.Key, $"{Row(option)!["value"]}", out _) : null;
-        return stored?.Text == wanted.Text ? null : wanted.Text;
+        return FindStored(option) == wanted.Text ? null : wanted.Text;
     }
+
+    /// <returns>The normalized value; null if the option is not set, or its value is secret or invalid.</returns>
+    public string? FindStored(FileNode option) =>
+        Flag(option, "is_set") && !IsSecret(option) ? _table.Parse(option.Key, $"{Row(option)!["value"]}", out _)?.Text : null;
 
     /// <summary>Free text is not shown, because Ceph's modules keep passwords in options that are not marked as secret.</summary>
     public string Describe(FileNode option, string value) =>
@@ -42,13 +45,20 @@ internal sealed class CurrentOptions(string module, JsonArray rows)
         {
             IsSecret = true,
         };
+        if (row["enum_allowed"] is JsonArray { Count: > 0 } values)
+        {
+            return option with { EnumAllowed = [.. values.Select(static value => $"{value}")] };
+        }
+
         var allowed = $"{row["allowed"]}";
         if (allowed.Split("..") is [var min, var max])
         {
             return option with { Min = min.Length > 0 ? min : null, Max = max.Length > 0 ? max : null };
         }
 
-        return allowed.Length > 0 ? option with { EnumAllowed = [.. allowed.Split('|')] } : option;
+        // mgrp 0.8 has only the text for people, in which a value that contains '|' looks like two values.
+        var isList = row["enum_allowed"] is null && allowed.Length > 0;
+        return isList ? option with { EnumAllowed = [.. allowed.Split('|')] } : option;
     }
 
     private JsonNode? Row(FileNode option) => rows.FirstOrDefault(row => $"{row!["name"]}" == option.Key);

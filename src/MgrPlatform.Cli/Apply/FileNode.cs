@@ -45,6 +45,11 @@ internal sealed partial record FileNode(string Key, long Line, string? Text = nu
             var hint = text.Contains('\u00A0', StringComparison.Ordinal) ? " The file contains a non-breaking space." : "";
             throw new ApplyException((isTab ? scanner.CurrentPosition : error.End).Line, $"invalid YAML or JSON: {error.Message}{hint}");
         }
+        catch (ArgumentOutOfRangeException)
+        {
+            // YamlDotNet's own check misses an escape whose number overflows, such as \UFFFFFFFF.
+            throw new ApplyException(scanner.CurrentPosition.Line, "invalid YAML or JSON: an escape is not a Unicode character");
+        }
         catch (InvalidOperationException)
         {
             // YamlDotNet throws this for some brackets that are not closed.

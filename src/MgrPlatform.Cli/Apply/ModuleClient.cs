@@ -18,9 +18,11 @@ internal sealed class ModuleClient(
     /// <summary>A module can be enabled although no manager has its code.</summary>
     public static bool HasCode(JsonNode? info) => $"{info?["folder"]}".Length > 0;
 
-    /// <summary>Omits the report that follows the error of a dry run.</summary>
-    public static ApplyException Failure(long line, JsonObject command, CommandResult result) =>
-        new(line, $"'{command["prefix"]}' failed: {result.Status.Split("\n\n")[0].TrimEnd()}");
+    /// <summary>mgrp 0.8 has no <c>module wait</c> and no copy of the data, and it ignores options that are sent with a package.</summary>
+    public static bool IsOldHost(JsonNode? info) => info?["works"] is null;
+
+    /// <returns>Null if no package of the module is installed.</returns>
+    public static string? ChecksumIn(JsonNode? info) => (string?)info?["package"]?["sha256"];
 
     public async Task RequireSupportAsync()
     {
@@ -28,7 +30,7 @@ internal sealed class ModuleClient(
         var result = await SendAsync(command);
         if (!result.IsSuccess && -result.Code is not (Errno.Invalid or Errno.NotSupported))
         {
-            throw Failure(0, command, result);
+            throw StepFailure.Of(0, command, result);
         }
 
         if (!result.IsSuccess || JsonNode.Parse(result.Output.Span)!.AsArray().Any(static module => module!["enabled"] is null))
@@ -48,7 +50,7 @@ internal sealed class ModuleClient(
             return null;
         }
 
-        return result.IsSuccess ? JsonNode.Parse(result.Output.Span) : throw Failure(module.Line, command, result);
+        return result.IsSuccess ? JsonNode.Parse(result.Output.Span) : throw StepFailure.Of(module.Line, command, result);
     }
 
     /// <summary>Waits for a module that is starting, as after a failover, because it may not have declared its options yet.</summary>
@@ -60,20 +62,17 @@ internal sealed class ModuleClient(
     {
         var command = Command("module options", module);
         command["format"] = "json";
-        return new CurrentOptions(module.Name, JsonNode.Parse((await RunAsync(module.Line, command)).Output.Span)!.AsArray());
-    }
-
-    /// <exception cref="ApplyException">The command failed.</exception>
-    public async Task<CommandResult> RunAsync(long line, JsonObject command, ReadOnlyMemory<byte> input = default)
-    {
-        var result = await SendAsync(command, input);
-        return result.IsSuccess ? result : throw Failure(line, command, result);
+        var result = await SendAsync(command);
+        return result.IsSuccess
+            ? new CurrentOptions(module.Name, JsonNode.Parse(result.Output.Span)!.AsArray())
+            : throw StepFailure.Of(module.Line, command, result);
     }
 
     /// <exception cref="TimeoutException">There was no reply, so further commands would get none either.</exception>
     public async Task<CommandResult> SendAsync(JsonObject command, ReadOnlyMemory<byte> input = default)
     {
-        var timeout = $"{command["prefix"]}" is "module install" or "module upgrade" ? PackageTimeout : StepTimeout;
+        var mayMigrate = $"{command["prefix"]}" is "module install" or "module upgrade" or "module wait";
+        var timeout = mayMigrate ? PackageTimeout : StepTimeout;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(timeout);
         try

@@ -12,10 +12,12 @@ internal sealed class ModulesFile(string path, List<ApplyException> problems)
     private const string CurrentFormat = "1";
     private const int MaxLength = 256 * 1024;
     private const int MaxModules = 500;
+    private const int MaxOptions = 1000;
 
-    private static readonly string[] ModuleKeys = ["version", "file", "url", "sha256", "enabled", "mode", "options"];
+    private static readonly string[] ModuleKeys =
+        ["version", "file", "url", "sha256", "enabled", "mode", "options", "restore_data", "force", "no_data_copy"];
 
-    /// <exception cref="ApplyException">The file cannot be parsed, or has another format.</exception>
+    /// <exception cref="ApplyException">The file cannot be parsed, has another format, or has too many mistakes.</exception>
     public List<WantedModule> Read()
     {
         var root = FileNode.Parse(ReadText());
@@ -60,25 +62,28 @@ internal sealed class ModulesFile(string path, List<ApplyException> problems)
     {
         Expect(PluginCatalog.IsValidName(entry.Key), entry, "is not a module name; use lowercase letters, digits and underscores");
         CheckKeys(entry, ModuleKeys);
-        var enabled = entry.Find("enabled");
         var wanted = new WantedModule(entry.Key, entry.Line)
         {
             Version = TextOf(entry.Find("version")),
             Url = TextOf(entry.Find("url")),
             Sha256 = TextOf(entry.Find("sha256"))?.ToLowerInvariant(),
             Mode = entry.Find("mode")?.Text,
-            IsEnabled = enabled?.AsBoolean() ?? true,
+            IsEnabled = BooleanOf(entry.Find("enabled")) ?? true,
+            RestoresData = BooleanOf(entry.Find("restore_data")) ?? false,
+            IsForced = BooleanOf(entry.Find("force")) ?? false,
+            SkipsDataCopy = BooleanOf(entry.Find("no_data_copy")) ?? false,
             Options = MembersOf(entry.Find("options")),
         };
         var file = entry.Find("file");
         var isChecksum = wanted.Sha256 is null || (wanted.Sha256.Length == 64 && wanted.Sha256.All(char.IsAsciiHexDigit));
-        Expect(enabled?.AsBoolean() is not null, enabled, "must be true or false");
+        Expect(!(wanted.IsForced && wanted.RestoresData), entry.Find("force"), "cannot be combined with restore_data");
+        Expect(wanted.Options.Count <= MaxOptions, entry.Find("options"), $"has more than {MaxOptions} entries");
         Expect(wanted.Mode is "observe" or "act", entry.Find("mode"), "must be observe or act");
         Expect(isChecksum, entry.Find("sha256"), "must have 64 hexadecimal digits");
         Expect(file is not null || (wanted.Url ?? wanted.Version) is not null, entry.Find("sha256"), "needs a version, a file or a url");
         Expect(wanted.Sha256 is not null, entry.Find("url"), "needs a sha256");
         Expect(wanted.Url is null, file, "cannot be combined with url");
-        foreach (var option in wanted.Options)
+        foreach (var option in wanted.Options.Take(MaxOptions))
         {
             Expect(option.Text is not null, option, "needs a value; write \"\" for an empty one, and quote one that begins with '#'");
         }
@@ -123,6 +128,12 @@ internal sealed class ModulesFile(string path, List<ApplyException> problems)
         return node?.Members ?? [];
     }
 
+    private bool? BooleanOf(FileNode? node)
+    {
+        Expect(node?.AsBoolean() is not null, node, "must be true or false");
+        return node?.AsBoolean();
+    }
+
     private string? TextOf(FileNode? node)
     {
         Expect(node?.Text is { Length: > 0 }, node, "needs a value");
@@ -138,5 +149,7 @@ internal sealed class ModulesFile(string path, List<ApplyException> problems)
         }
     }
 
-    private void Report(FileNode node, string problem) => problems.Add(new ApplyException(node.Line, $"{node.Key} {problem}"));
+    private void Report(FileNode node, string problem) => problems.Add(problems.Count < ApplyReport.MaxProblems
+        ? new ApplyException(node.Line, $"{node.Key} {problem}")
+        : throw new ApplyException(node.Line, $"the file has more than {ApplyReport.MaxProblems} mistakes; the rest was not checked"));
 }

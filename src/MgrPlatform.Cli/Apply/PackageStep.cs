@@ -1,21 +1,24 @@
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using MgrPlatform.Commands;
 using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Apply;
 
 /// <summary>The <c>module install</c> or <c>module upgrade</c> that an entry needs.</summary>
 /// <param name="Notes">What the operator should know before it runs.</param>
-internal sealed partial record PackageStep(JsonObject Command, byte[] Input, string Description, IReadOnlyList<string> Notes)
+internal sealed record PackageStep(JsonObject Command, byte[] Input, string Description, IReadOnlyList<string> Notes)
 {
+    /// <summary>Null if the package could not be checked yet, and the file does not give it.</summary>
+    public required string? Version { get; init; }
+
+    /// <inheritdoc cref="Version"/>
+    public required string? Sha256 { get; init; }
+
     /// <summary>Has the host check the package with a dry run.</summary>
     /// <param name="info">The output of <c>module info</c>, or null.</param>
-    /// <param name="pending">The modules that earlier entries will install or enable, but have not yet.</param>
     /// <returns>Null if the module already has the wanted code.</returns>
     /// <exception cref="ApplyException">The host would refuse the package.</exception>
     public static async Task<PackageStep?> PlanAsync(
-        ModuleClient client, WantedModule wanted, JsonNode? info, bool grants, IReadOnlySet<string> pending)
+        ModuleClient client, WantedModule wanted, JsonNode? info, bool grants, PlannedModules planned)
     {
         if (wanted is { Version: null, Sha256: null })
         {
@@ -47,28 +50,47 @@ internal sealed partial record PackageStep(JsonObject Command, byte[] Input, str
         var result = await client.SendAsync(trial, input);
         if (!result.IsSuccess)
         {
-            return LacksOnly(pending, result)
-                ? new(command, input, $"{action} {wanted.Version ?? "the package"}", ["it is checked after the modules that it requires"])
-                : throw ModuleClient.Failure(wanted.Line, command, result);
+            if (!planned.Resolve(result))
+            {
+                throw StepFailure.Of(wanted.Line, command, result);
+            }
+
+            planned.Check(wanted, result.Status);
+            return new(command, input, $"{action} {wanted.Version ?? "the package"}", ["it is checked after the modules that it requires"])
+            {
+                Version = wanted.Version,
+                Sha256 = wanted.Sha256,
+            };
         }
 
         var preview = JsonNode.Parse(result.Output.Span)!;
-        command["sha256"] = $"{preview["sha256"]}"; // An index may change after the dry run.
-        if ($"{preview["sha256"]}" == sha256)
+        var step = new PackageStep(command, input, $"finish the upgrade to {version}", [])
         {
-            return isFinal ? null : new(command, input, $"finish the upgrade to {version}", []);
+            Version = $"{preview["version"]}",
+            Sha256 = $"{preview["sha256"]}",
+        };
+        command["sha256"] = step.Sha256; // An index may change after the dry run.
+        if (package is not null && step.Version == version)
+        {
+            command.Remove("option"); // The host takes options only with new code, so they are set afterwards.
         }
 
-        if (package is not null && PackageVersion.IsOlder($"{preview["version"]}", than: version!))
+        if (step.Sha256 == sha256)
+        {
+            return isFinal ? null : step;
+        }
+
+        if (package is not null && PackageVersion.IsOlder(step.Version, than: version!))
         {
             action = $"downgrade from {version} to";
         }
-        else if (package is not null && $"{preview["version"]}" == version)
+        else if (package is not null && step.Version == version)
         {
             action = "store the repacked";
         }
 
-        return new PackageStep(command, input, $"{action} {preview["version"]}", Review(wanted, preview, grants));
+        planned.Check(wanted, preview);
+        return step with { Description = $"{action} {step.Version}", Notes = Review(wanted, preview, grants) };
     }
 
     private static List<string> Review(WantedModule wanted, JsonNode preview, bool grants)
@@ -83,7 +105,16 @@ internal sealed partial record PackageStep(JsonObject Command, byte[] Input, str
         List<string> notes = [.. added.Select(static access => $"+ {access}")];
         if ((bool)preview["irreversible"]!)
         {
-            notes.Add("warning: this migrates the stored data, which cannot be undone");
+            var wayBack = (bool?)preview["data_copy"] == true ? "after making a copy for restore_data" : "which cannot be undone";
+            notes.Add($"warning: this migrates the stored data, {wayBack}");
+        }
+
+        var (stored, readable) = ((int)preview["store_version"]!["from"]!, (int)preview["store_version"]!["to"]!);
+        if (readable < stored)
+        {
+            notes.Add(wanted.IsForced
+                ? $"warning: this code has store_version {readable}, and starts on unconverted data of version {stored}"
+                : "warning: this replaces the stored data with its copy from before the migration");
         }
 
         if (((string?)preview["level"]?["from"], (string?)preview["level"]?["to"]) is ({ } before, { } after) && before != after)
@@ -101,6 +132,9 @@ internal sealed partial record PackageStep(JsonObject Command, byte[] Input, str
             ["prefix"] = isUpgrade ? "module upgrade" : "module install",
             ["module"] = wanted.Version is null ? wanted.Name : $"{wanted.Name}@{wanted.Version}",
             ["grant"] = grants,
+            ["force"] = wanted.IsForced,
+            ["restore_data"] = wanted.RestoresData,
+            ["no_data_copy"] = wanted.SkipsDataCopy,
         };
         if (wanted.Url is not null)
         {
@@ -112,6 +146,11 @@ internal sealed partial record PackageStep(JsonObject Command, byte[] Input, str
             command["sha256"] = wanted.Sha256;
         }
 
+        if (wanted.Options.Count > 0)
+        {
+            command["option"] = new JsonArray([.. wanted.Options.Select(static option => (JsonNode)$"{option.Key}={option.Text}")]);
+        }
+
         if (!isUpgrade)
         {
             command["no_enable"] = true; // It starts when it has its options and its mode.
@@ -119,12 +158,4 @@ internal sealed partial record PackageStep(JsonObject Command, byte[] Input, str
 
         return command;
     }
-
-    private static bool LacksOnly(IReadOnlySet<string> modules, CommandResult result) =>
-        result.Code == -Errno.NotSupported
-        && UnmetRequirement().Matches(result.Status) is { Count: > 0 } unmet
-        && unmet.All(requirement => modules.Contains(requirement.Groups["module"].Value));
-
-    [GeneratedRegex(@"it requires (the module (?<module>\w+))?")]
-    private static partial Regex UnmetRequirement();
 }

@@ -17,5 +17,13 @@ internal sealed record WantedModule(string Name, long Line)
 
     public bool IsEnabled { get; init; }
 
+    /// <summary>If the package is too old for the stored data, the data from before the migration returns with it.</summary>
+    public bool RestoresData { get; init; }
+
+    /// <summary>If the package is too old for the stored data, it starts on that data anyway.</summary>
+    public bool IsForced { get; init; }
+
+    public bool SkipsDataCopy { get; init; }
+
     public IReadOnlyList<FileNode> Options { get; init; } = [];
 }

@@ -144,6 +144,7 @@ internal sealed class StoredSettings(
             json["secret"] = true;
         }
 
+        json["enum_allowed"] = new JsonArray([.. option.EnumAllowed.Select(static value => (JsonNode)value)]);
         json["is_set"] = IsSet(agent, option);
         json["needs_reload"] = NeedsReload(agent, option)
             || (option.Name == OperatorLimits.Memory && agent.FindOutdatedHeapLimit() is not null);

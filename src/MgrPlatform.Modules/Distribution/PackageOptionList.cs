@@ -62,15 +62,24 @@ internal static class PackageOptionList
         var table = new OptionTable(module, declarations.Options);
         try
         {
-            return options.ToDictionary(
-                static option => option.Key,
-                option => option.Value is null ? null : OptionChange.Of(module, table, option.Key, option.Value, stored: null).Text);
+            return options.ToDictionary(static option => option.Key, option => Normalize(option.Key, option.Value));
         }
         catch (ModuleCallException error)
         {
             throw new CommandException(Errno.Invalid, $"nothing was changed, because of an invalid option: {error.Message}");
         }
+
+        string? Normalize(string name, string? text) =>
+            text is null ? null : OptionChange.Of(module, table, name, FromYaml(table.Find(name), text), stored: null).Text;
     }
+
+    /// <summary><c>module apply</c> sends values as they are written, because only the new code knows which are booleans.</summary>
+    private static string FromYaml(OptionDeclaration? option, string text) => (option?.Type, text.ToLowerInvariant()) switch
+    {
+        ("bool", "yes" or "on") => "true",
+        ("bool", "no" or "off") => "false",
+        _ => text,
+    };
 
     private static IEnumerable<string> Words(CommandRequest request, string name) =>
         request.Command[name] is JsonArray words ? words.Select(static word => $"{word}") : [];

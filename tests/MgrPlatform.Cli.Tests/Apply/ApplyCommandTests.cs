@@ -57,7 +57,7 @@ public sealed class ApplyCommandTests : IAsyncDisposable
         _site.Write("late: {file: late-1.mgrp}");
         await _site.StartAsync(isSidecar: false);
 
-        Assert.Matches(":3: late .*no port", (await _site.ApplyAsync(1)).Error);
+        Assert.Matches(":3: module 'late' .*no port", (await _site.ApplyAsync(1)).Error);
     }
 
     [Theory]
@@ -114,12 +114,80 @@ public sealed class ApplyCommandTests : IAsyncDisposable
 
         Assert.Null(failure);
         Assert.Equal(
-            [
-                "module mode greet", "module upgrade greet@1.10", "config set mgr/greet/country",
-                "module install extra", "config set mgr/extra/country", "mgr module enable extra",
-            ],
-            interrupted);
+            ["module mode greet", "module upgrade greet@1.10", "module install extra", "mgr module enable extra"], interrupted);
         await AssertFinalStateAsync();
+    }
+
+    [Fact]
+    public async Task A_manager_of_release_0_8_gets_the_options_after_the_package_and_is_not_asked_to_wait()
+    {
+        await _site.StartAsync(isSidecar: false);
+        await using var connection = await HostConnection.OpenAsync(["--dir", _site.Host], Eventually.Limit, Token);
+        List<string> sent = [];
+        var client = new ModuleClient((command, input, _) => SendToOldManagerAsync(connection, command, input, sent), Token);
+        var report = new ApplyReport(TextWriter.Null);
+
+        await new ApplyPass(client, report, isDryRun: false, grants: false).RunAsync(new ModulesFile(_site.FilePath, []).Read());
+
+        Assert.Empty(report.Problems);
+        Assert.Equal((6, 4), (report.Count, sent.Count(static prefix => prefix == "config set")));
+        Assert.DoesNotContain("module wait", sent);
+        Assert.Equal("1.9 ['no', 300, False, '']", await _site.CephAsync("greet"));
+    }
+
+    [Fact]
+    public async Task A_dry_run_finds_the_refusals_that_would_stop_the_real_run_halfway()
+    {
+        await _site.StartAsync(isSidecar: false);
+        await _site.ApplyAsync(0);
+        async Task AssertRefusedAsync(string message, params string[] entries)
+        {
+            _site.Write(entries);
+            Assert.Contains(message, (await _site.ApplyAsync(1, "--grant", "--dry-run")).Error, StringComparison.Ordinal);
+            Assert.Equal(Unchanged, (await _site.ApplyAsync(1, "--grant")).Output);
+        }
+
+        _site.Pack("status", "1");
+        await AssertRefusedAsync(":4: status is always on", "greet: {mode: observe}", "status: {file: status-1.mgrp, enabled: false}");
+        await _site.CephAsync("module install -i status-1.mgrp --no-enable");
+        await AssertRefusedAsync(":4: status is always on", "greet: {mode: observe}", "status: {enabled: false}");
+        await AssertRefusedAsync("the file has it disabled", "greet: {file: greet-1.10.mgrp, enabled: false}", Dependent);
+        _site.Pack("greet", "1.9.1");
+        await AssertRefusedAsync("requires the module greet >=1.10, but the file gives", "greet: {file: greet-1.9.1.mgrp}", Dependent);
+    }
+
+    [Fact]
+    public async Task An_allowed_value_may_contain_the_characters_that_separate_allowed_values()
+    {
+        const string Code = """
+            from mgr_module import MgrModule, Option
+            class Module(MgrModule):
+                MODULE_OPTIONS = [Option("split", enum_allowed=["a|b", "1..2"], runtime=True)]
+            """;
+        _site.Pack("csv", "1", template: Code);
+        _site.Write("csv: {file: csv-1.mgrp, enabled: false, options: {split: 'a|b'}}");
+        await _site.StartAsync(isSidecar: false);
+
+        Assert.Contains("set split to 'a|b'", (await _site.ApplyAsync(0)).Output, StringComparison.Ordinal);
+        _site.Write("csv: {enabled: false, options: {split: a}}");
+        Assert.Contains("expected one of a|b, 1..2", (await _site.ApplyAsync(1, "--dry-run")).Error, StringComparison.Ordinal);
+    }
+
+    /// <summary>Hides what a manager of release 0.8 does not have. It ignores arguments that it does not know.</summary>
+    private static async Task<CommandResult> SendToOldManagerAsync(
+        HostConnection connection, JsonObject command, ReadOnlyMemory<byte> input, List<string> sent)
+    {
+        sent.Add($"{command["prefix"]}");
+        command.Remove("option");
+        var result = await connection.SendAsync(command, input, Token);
+        if (sent[^1] != "module info" || !result.IsSuccess)
+        {
+            return result;
+        }
+
+        var info = JsonNode.Parse(result.Output.Span)!.AsObject();
+        info.Remove("works");
+        return CommandResult.Success(info.ToJsonString());
     }
 
     /// <summary>Fails the manager over when a change is first sent, and ends the run as if its reply were lost.</summary>
@@ -129,7 +197,8 @@ public sealed class ApplyCommandTests : IAsyncDisposable
         var prefix = $"{command["prefix"]}";
         var step = $"{prefix} {command["module"] ?? command["name"]}";
         var reply = connection.SendAsync(command, input, Token);
-        if (prefix is "module info" or "module options" or "module reload" || command.ContainsKey("dry_run") || interrupted.Contains(step))
+        var isRead = prefix is "module info" or "module options" or "module wait" || command.ContainsKey("dry_run");
+        if (isRead || prefix == "module reload" || interrupted.Contains(step))
         {
             return await reply;
         }

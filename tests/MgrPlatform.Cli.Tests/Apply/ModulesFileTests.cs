@@ -28,6 +28,21 @@ public sealed class ModulesFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("{", "}")]
+    [InlineData("{options: {", "}}")]
+    public void Aliases_of_a_large_mapping_give_a_bounded_number_of_errors(string opening, string closing)
+    {
+        var keys = string.Join(", ", Enumerable.Range(0, 20_000).Select(static number => $"k{number}: "));
+        var aliases = Enumerable.Range(1, 499).Select(static number => $"  m{number}: *a");
+        File.WriteAllLines(_file, ["format: 1", "modules:", $"  m0: &a {opening}{keys}{closing}", .. aliases]);
+
+        var thrown = Assert.Throws<ApplyException>(() => new ModulesFile(_file, _problems).Read());
+
+        Assert.Contains("more than 100 mistakes", thrown.Message, StringComparison.Ordinal);
+        Assert.Equal(100, _problems.Count);
+    }
+
+    [Theory]
     [InlineData("", 1, "is empty")]
     [InlineData("format: 1\nmodules:\n\ta:\n\t\tmode: act", 3, "tab")]
     [InlineData("modules:", 1, "format: 1")]
@@ -39,6 +54,12 @@ public sealed class ModulesFileTests : IDisposable
     [InlineData(Entry + "mode: act\n---\nformat: 1", 5, "second document")]
     [InlineData(Entry + "enable: true", 4, "did you mean 'enabled'")]
     [InlineData(Entry + "enabled:", 4, "true or false")]
+    [InlineData(Entry + "restore_data: maybe", 4, "true or false")]
+    [InlineData(Entry + "restore_data: true\n    force: yes", 5, "cannot be combined")]
+    [InlineData(Entry + "options: {word: \"sesame\\UFFFFFFFF\"}", 4, "invalid YAML")]
+    [InlineData(Entry + "options: {word: \"sesame\\U80000000\"}", 4, "invalid YAML")]
+    [InlineData(Entry + "options: {word: \"sesame\\U00110000\"}", 4, "invalid YAML")]
+    [InlineData(Entry + "options: {word: \"sesame\\uD800\\UFFFFFFFF\"}", 4, "invalid YAML")]
     [InlineData(Entry + "mode: watch", 4, "observe or act")]
     [InlineData(Entry + "url: https://me:sesame@example.org/a", 4, "needs a sha256")]
     [InlineData(Entry + "file: absent.mgrp", 4, "cannot be read")]
