@@ -136,6 +136,8 @@ export interface ClusterOptions {
   snapshot?: string | URL;
   /** Gives each generated HDD a DB device of this size, such as `300G`. */
   dbSize?: string;
+  /** A file from `ceph module export`. The module starts on its data, and first migrates it if it is older. */
+  store?: string | URL;
   /** The module's options, which are set before it starts. */
   options?: Record<string, string | number | boolean>;
 }

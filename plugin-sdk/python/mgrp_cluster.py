@@ -38,9 +38,10 @@ class Cluster:
     """A temporary cluster with the plugin enabled. Each call returns when the manager and the module have reacted to it."""
 
     def __init__(self, plugin: _Path, *, osds: Optional[int] = None, pgs: Optional[int] = None, snapshot: Optional[_Path] = None,
-                 db_size: Optional[str] = None, options: Optional[Mapping[str, Union[str, int, float, bool]]] = None) -> None:
+                 db_size: Optional[str] = None, options: Optional[Mapping[str, Union[str, int, float, bool]]] = None,
+                 store: Optional[_Path] = None) -> None:
         command = [os.environ.get("MGRP") or "mgrp", "module", "test-cluster", os.path.abspath(plugin), "--python", sys.executable]
-        for flag, value in (("--osds", osds), ("--pgs", pgs), ("--from", snapshot), ("--db-size", db_size)):
+        for flag, value in (("--osds", osds), ("--pgs", pgs), ("--from", snapshot), ("--db-size", db_size), ("--store", store)):
             if value is not None:
                 command += [flag, str(value)]
         for name, setting in (options or {}).items():

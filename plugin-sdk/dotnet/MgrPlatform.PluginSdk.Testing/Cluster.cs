@@ -32,6 +32,7 @@ public sealed class Cluster : IAsyncDisposable
         arguments.AddRange(options?.Pgs is { } pgs ? ["--pgs", pgs.ToString(CultureInfo.InvariantCulture)] : []);
         arguments.AddRange(options?.Snapshot is { } snapshot ? ["--from", TestFiles.Find(snapshot, allowFolder: true)] : []);
         arguments.AddRange(options?.DbSize is { } dbSize ? ["--db-size", dbSize] : []);
+        arguments.AddRange(options?.Store is { } store ? ["--store", TestFiles.Find(store)] : []);
         arguments.AddRange(options?.Options.Select(static option => $"--option={option.Key}={option.Value}") ?? []);
         var cluster = new Cluster(StartProcess(arguments));
         try

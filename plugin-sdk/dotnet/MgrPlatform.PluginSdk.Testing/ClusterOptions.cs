@@ -15,6 +15,9 @@ public sealed class ClusterOptions
     /// <summary>A file that <c>mgrp dev --from</c> accepts.</summary>
     public string? Snapshot { get; init; }
 
+    /// <summary>A file from <c>ceph module export</c>. The module starts on its data, and first migrates it if it is older.</summary>
+    public string? Store { get; init; }
+
     /// <summary>The module's options, which are set before it starts.</summary>
     public IDictionary<string, string> Options { get; } = new Dictionary<string, string>();
 }

@@ -35,6 +35,7 @@ internal static class CheckCommand
         var storage = new StorageOptions();
         storage.AddTo(command);
         options.AddTo(command);
+        options.AddStore(command);
         command.SetAction((parsed, cancellationToken) =>
         {
             var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
@@ -45,13 +46,13 @@ internal static class CheckCommand
             {
                 AdjustManager = manager => manager with { AdjustHost = host => host with { WorkClock = () => now, Offline = offline } },
             };
-            return RunAsync(plugin, cluster, options.GivenIn(parsed), parsed.InvocationConfiguration.Output, cancellationToken);
+            return RunAsync(plugin, cluster, options.StateIn(parsed), parsed.InvocationConfiguration.Output, cancellationToken);
         });
         return command;
     }
 
     private static async Task<int> RunAsync(
-        Plugin plugin, DevOptions options, GivenOption[] given, TextWriter output, CancellationToken cancellationToken)
+        Plugin plugin, DevOptions options, StartState given, TextWriter output, CancellationToken cancellationToken)
     {
         var result = LoadResult.Inspect(plugin);
         var problems = result.Problem is null ? [] : FindProblems(plugin, result.Problem);
@@ -90,7 +91,7 @@ internal static class CheckCommand
     /// <summary>Runs it for a moment, and prints what it declares.</summary>
     /// <returns>The result of loading it, and what went wrong while it ran, such as an exception or a denied call.</returns>
     private static async Task<(LoadResult Result, List<string> Problems)> TryAsync(
-        LocalCluster cluster, Plugin plugin, GivenOption[] given, TextWriter output, CancellationToken cancellationToken)
+        LocalCluster cluster, Plugin plugin, StartState given, TextWriter output, CancellationToken cancellationToken)
     {
         ConcurrentQueue<string> remarks = new();
         var remark = ModuleLog.PrefixOf(plugin.Name, ModuleLog.HostSource);
@@ -109,6 +110,12 @@ internal static class CheckCommand
         };
         var watch = Stopwatch.StartNew();
         var status = await SinglePlugin.EnableAsync(cluster, plugin, given, cancellationToken);
+        var host = SinglePlugin.HostOf(cluster);
+        if (await given.WaitForMigrationAsync(host, plugin.Name, cancellationToken) is { } failure)
+        {
+            return (host.GetStartResult(plugin.Name), [failure]);
+        }
+
         if (status.State == ModuleState.Running)
         {
             var moments = watch.Elapsed < MinObservationTime ? MinObservationTime : watch.Elapsed;
@@ -117,7 +124,6 @@ internal static class CheckCommand
             status = cluster.Managers.Modules.Single(module => module.Name == plugin.Name);
         }
 
-        var host = SinglePlugin.HostOf(cluster);
         var result = host.GetStartResult(plugin.Name);
 
         // A module that failed may already have been restarted.
@@ -135,6 +141,11 @@ internal static class CheckCommand
         var verdict = result.Errors.IsEmpty ? "runs" : "starts, but has errors";
         output.WriteLine($"{plugin.Name} {plugin.Version} ({plugin.Kind}) {verdict}.".Replace("  ", " ", StringComparison.Ordinal));
         Print(plugin, status with { Commands = [.. commands.Select(static entry => entry.Declaration)] }, output);
+        if (given.Store is { } store)
+        {
+            output.WriteLine($"  store    {store.Describe(plugin)}");
+        }
+
         var advice = JintAdvice.For(plugin, computes: status.CpuPercent > HighCpuPercent).Append(host.FindSandboxWarning(plugin.Name));
         result = result with { Notes = [.. result.Notes, .. advice.OfType<string>()] };
 

@@ -29,7 +29,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
     public string[] KeptReplies { get; init; } = [];
 
     /// <summary>Runs until it is cancelled, or until the sidecar fails.</summary>
-    public async Task RunAsync(GivenOption[] given, DevTerminal terminal, CancellationToken cancellationToken)
+    public async Task RunAsync(StartState given, DevTerminal terminal, CancellationToken cancellationToken)
     {
         ThreadPool.SetMinThreads(SidecarCommand.Threads, SidecarCommand.Threads);
         DirectoryInfo? scratch = null;
@@ -48,7 +48,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
         }
     }
 
-    private async Task RunAsync(ClusterDirectory directory, GivenOption[] given, DevTerminal terminal, CancellationToken cancellationToken)
+    private async Task RunAsync(ClusterDirectory directory, StartState given, DevTerminal terminal, CancellationToken cancellationToken)
     {
         await using var log = new LogFile(Path.Combine(directory.FullPath, "sidecar.log"));
         using var provider = new DevLogProvider(
@@ -66,7 +66,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
         await using var socket = SidecarCommand.CreateSocket(sidecar, directory, loggers);
         socket.Start();
         terminal.Print($"Connected to cluster {sidecar.Identity.Fsid} as {configuration.Name}.");
-        await GivenOption.ApplyAllAsync(given, sidecar.Modules, plugin.Name, cancellationToken);
+        await given.ApplyAsync(sidecar.Modules, plugin.Name, cancellationToken);
         var enable = new JsonObject { ["prefix"] = "mgr module enable", ["module"] = plugin.Name, ["force"] = "--force" };
         var enabled = await sidecar.ExecuteAsync(new CommandRequest(enable, default, CommandCaller.Local), cancellationToken);
         if (!enabled.IsSuccess)

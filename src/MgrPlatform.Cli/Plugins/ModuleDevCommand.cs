@@ -33,6 +33,7 @@ internal static class ModuleDevCommand
         var storage = new StorageOptions();
         storage.AddTo(command);
         options.AddTo(command);
+        options.AddStore(command);
         options.Run.AddLogLevel(command);
         options.Run.AddHold(command);
         var live = new LiveDevOptions();
@@ -55,7 +56,7 @@ internal static class ModuleDevCommand
                 IsHeld = options.Run.IsHeld(parsed),
             };
             var session = live.CreateSession(parsed, plugin, cluster);
-            return RunAsync(plugin, storage.Apply(parsed, cluster), options.GivenIn(parsed), session, cancellationToken);
+            return RunAsync(plugin, storage.Apply(parsed, cluster), options.StateIn(parsed), session, cancellationToken);
         });
         return command;
     }
@@ -66,7 +67,7 @@ internal static class ModuleDevCommand
         : Path.GetFullPath(directory);
 
     private static async Task<int> RunAsync(
-        Plugin plugin, DevOptions options, GivenOption[] given, LiveDevSession? live, CancellationToken cancellationToken)
+        Plugin plugin, DevOptions options, StartState given, LiveDevSession? live, CancellationToken cancellationToken)
     {
         SinglePlugin.Inspect(live is null ? plugin : PluginCatalog.Read(plugin.Folder, PluginOrigin.Explicit));
         LoadReport.Print(plugin.Name, new LoadResult(Problem: null) { Notes = [.. LevelAdvice.FindMissing(plugin)] });

@@ -63,14 +63,14 @@ internal static class SinglePlugin
         }
     }
 
-    /// <summary>Sets the options, enables the plugin, and returns its status once it has started or failed.</summary>
+    /// <summary>Sets the options and the store, enables the plugin, and returns its status once it has started or failed.</summary>
     /// <exception cref="CommandLineException">It neither started nor failed before the timeout.</exception>
     public static async Task<ModuleStatus> EnableAsync(
-        LocalCluster cluster, Plugin plugin, GivenOption[] given, CancellationToken cancellationToken)
+        LocalCluster cluster, Plugin plugin, StartState given, CancellationToken cancellationToken)
     {
-        if (given.Length > 0)
+        if (!given.IsEmpty)
         {
-            await GivenOption.ApplyAllAsync(given, HostOf(cluster), plugin.Name, cancellationToken);
+            await given.ApplyAsync(HostOf(cluster), plugin.Name, cancellationToken);
         }
 
         var settled = new TaskCompletionSource<ModuleStatus>(TaskCreationOptions.RunContinuationsAsynchronously);

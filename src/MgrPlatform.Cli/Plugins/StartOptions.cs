@@ -10,6 +10,7 @@ namespace MgrPlatform.Cli.Plugins;
 internal sealed class StartOptions
 {
     private readonly Option<string[]> _given = GivenOption.CreateFlag();
+    private readonly Option<string> _store = GivenStore.CreateFlag();
 
     public RunOptions Run { get; } = new();
 
@@ -18,6 +19,12 @@ internal sealed class StartOptions
         command.Options.Add(_given);
         Run.AddInterpreters(command);
     }
+
+    /// <summary>For the subcommands that start the module, and do not only load it.</summary>
+    public void AddStore(Command command) => command.Options.Add(_store);
+
+    /// <exception cref="CommandLineException">An option has no name, or the export cannot be read.</exception>
+    public StartState StateIn(ParseResult parsed) => new(GivenIn(parsed), GivenStore.Read(parsed.GetValue(_store)));
 
     public GivenOption[] GivenIn(ParseResult parsed) => [.. (parsed.GetValue(_given) ?? []).Select(GivenOption.Parse)];
 

@@ -26,6 +26,7 @@ internal static class TestClusterCommand
         var (run, storage) = (new StartOptions(), new StorageOptions());
         storage.AddTo(command);
         run.AddTo(command);
+        run.AddStore(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
             await using var output = new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true };
@@ -33,7 +34,7 @@ internal static class TestClusterCommand
             try
             {
                 var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
-                var given = run.GivenIn(parsed);
+                var given = run.StateIn(parsed);
                 SinglePlugin.Inspect(plugin);
                 var clock = new TestClock();
                 var scrubs = new ScrubOrders();
@@ -45,8 +46,10 @@ internal static class TestClusterCommand
                 {
                     cluster.Managers.Echo = (level, category, line) => PrintWarning(category == plugin.Name ? level : LogLevel.Debug, line);
                     var status = await SinglePlugin.EnableAsync(cluster, plugin, given, cancellationToken);
-                    var result = SinglePlugin.HostOf(cluster).GetStartResult(plugin.Name);
-                    if ((status.State == ModuleState.Running ? result.Problem : status.Reason) is { } problem)
+                    var host = SinglePlugin.HostOf(cluster);
+                    var failure = await given.WaitForMigrationAsync(host, plugin.Name, cancellationToken);
+                    var result = host.GetStartResult(plugin.Name);
+                    if ((failure ?? (status.State == ModuleState.Running ? result.Problem : status.Reason)) is { } problem)
                     {
                         throw new CommandLineException($"module '{plugin.Name}' does not start: {problem}");
                     }

@@ -12,7 +12,7 @@ namespace MgrPlatform.Cli.Sidecar;
 internal sealed class InstanceChoice(SingleModule copy, RunningModule[] running, CephArguments arguments) : ICommandEndpoint
 {
     /// <summary>These options apply only to the copy.</summary>
-    private static readonly string[] CopyOptions = ["module", "option", "record", "debug", "python", "node"];
+    private static readonly string[] CopyOptions = ["module", "option", "store", "record", "debug", "python", "node"];
     private static readonly string[] JobCalls = ["list_jobs", "start_job"];
     private static readonly string[] StoreCalls = ["set_store", "set_module_option"];
 

@@ -15,7 +15,7 @@ internal sealed class RunArguments
         CommandLineFlag.WithValue("dir"),
         new("act"), CommandLineFlag.WithValue("module"), CommandLineFlag.WithValue("from"), CommandLineFlag.WithValue("record"),
         CommandLineFlag.WithValue("python"), CommandLineFlag.WithValue("node"), CommandLineFlag.WithValue("option"),
-        new("debug"), CommandLineFlag.WithValue("debug-port"), CommandLineFlag.WithValue("keep-reply"),
+        new("debug"), CommandLineFlag.WithValue("debug-port"), CommandLineFlag.WithValue("keep-reply"), CommandLineFlag.WithValue("store"),
     ];
 
     private readonly string[] _args;
@@ -42,9 +42,9 @@ internal sealed class RunArguments
 
     /// <summary>
     /// Whether the module's declarations are needed before it starts: to validate and mask its options, to avoid letting the wrong
-    /// module act or wait for a debugger, or to tell whose an option is.
+    /// module act or wait for a debugger, to import its store first, or to tell whose an option is.
     /// </summary>
-    public bool NeedsDeclarations => Provisional.Help || Has("option") || Has("act") || Has("debug")
+    public bool NeedsDeclarations => Provisional.Help || Has("option") || Has("store") || Has("act") || Has("debug")
         || (Has("module") && OptionsIn(_leading).Intersect(FlagNames).Any(static name => name != "--module"))
         || FindMistypedOption(Provisional, command: null) is not null;
 

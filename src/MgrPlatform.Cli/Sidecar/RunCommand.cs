@@ -20,6 +20,7 @@ internal static class RunCommand
             new Argument<string[]>("command") { Description = "A module's command and its arguments", Arity = ArgumentArity.OneOrMore },
             new Option<string[]>("--module") { Description = "A plugin directory or a package; can be repeated", HelpName = "path" },
             GivenOption.CreateFlag(),
+            GivenStore.CreateFlag(),
             new Option<string>("--from") { Description = "Use a snapshot, recording, support bundle or 'ceph report'", HelpName = "file" },
             Recording.CreateOption(),
             Recording.CreateKeepOption(),

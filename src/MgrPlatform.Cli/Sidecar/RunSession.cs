@@ -22,6 +22,7 @@ internal sealed class RunSession(
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(30);
 
     private readonly GivenOption[] _given = [.. arguments.ValuesOf("option").Select(GivenOption.Parse)];
+    private readonly GivenStore? _store = GivenStore.Read(arguments.ValuesOf("store").LastOrDefault());
 
     public async Task<int> RunAsync(CancellationToken cancellationToken)
     {
@@ -127,7 +128,17 @@ internal sealed class RunSession(
             await option.ApplyAsync(sidecar.Modules, module.Name, module.Declarations!, cancellationToken);
         }
 
+        await (_store?.ImportAsync(sidecar.Modules, module.Name, cancellationToken) ?? Task.CompletedTask);
         var status = await RunOnlyAsync(sidecar, module.Name, cancellationToken);
+        if (_store is not null && sidecar.Modules.Options.Debug is null)
+        {
+            using var wait = waits.Begin($"module {module.Name} to migrate its data");
+            if (await GivenStore.WaitForMigrationAsync(sidecar.Modules, module.Name, cancellationToken) is { } failure)
+            {
+                throw new CommandLineException($"{failure}; --verbose prints its log", ExitCode.Failure);
+            }
+        }
+
         var result = sidecar.Modules.GetStartResult(module.Name);
         if (result.Problem is { } problem)
         {

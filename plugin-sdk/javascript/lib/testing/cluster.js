@@ -40,14 +40,15 @@ class Cluster {
 
   /**
    * @param {string | URL} plugin
-   * @param {{ osds?: number, pgs?: number, snapshot?: string | URL, dbSize?: string, options?: object }} [settings]
+   * @param {{ osds?: number, pgs?: number, snapshot?: string | URL, dbSize?: string, store?: string | URL, options?: object }} [settings]
    */
-  static async start(plugin, { osds, pgs, snapshot, dbSize, options = {}, ...others } = {}) {
+  static async start(plugin, { osds, pgs, snapshot, dbSize, store, options = {}, ...others } = {}) {
     const [unknown] = Object.keys(others);
     if (unknown) {
-      throw new TypeError(`unknown option '${unknown}'; the options are osds, pgs, snapshot, dbSize and options`);
+      throw new TypeError(`unknown option '${unknown}'; the options are osds, pgs, snapshot, dbSize, store and options`);
     }
     const flags = Object.entries({ '--osds': osds, '--pgs': pgs, '--from': snapshot && pathOf(snapshot), '--db-size': dbSize });
+    flags.push(['--store', store && pathOf(store)]);
     for (const [name, value] of Object.entries(options)) {
       flags.push(['--option', `${name}=${value}`]);
     }
