@@ -12,7 +12,7 @@ internal sealed class KeyPieces(IModuleBackend backend, TimeProvider time, strin
 {
     private const int MaxPieceSize = 64 * 1024; // Ceph's default of mon_config_key_max_entry_size.
     private const int MinPieceSize = 1024;
-    private const int AtOnce = 32; // They share a commit.
+    private const int AtOnce = 32; // mgrp's monitors commit them together.
 
     /// <summary>The store has no compare-and-swap: a younger upload may be in progress at a manager that has replaced this one.</summary>
     private static readonly TimeSpan Abandoned = TimeSpan.FromHours(1);

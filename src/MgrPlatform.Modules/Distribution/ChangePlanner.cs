@@ -12,6 +12,9 @@ namespace MgrPlatform.Modules.Distribution;
 internal sealed class ChangePlanner(HostEnvironment env, PackageStore store, PendingChanges pending)
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
+
+    /// <summary>ceph-mon commits each key separately, so replacing a large store takes minutes.</summary>
+    private static readonly TimeSpan BusyTimeout = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The values that these options have, or are about to get. Null if there are no options.</summary>
@@ -74,14 +77,15 @@ internal sealed class ChangePlanner(HostEnvironment env, PackageStore store, Pen
     /// <returns>Null when the module has no such change any more, or else the reason.</returns>
     public async Task<string?> WaitAsync(string module, Func<PendingChange, bool> isAwaited, CancellationToken cancellationToken)
     {
-        var end = env.Clock() + WaitTimeout;
+        var start = env.Clock();
         var hasSeenAttempt = false;
         while (PendingChange.Find(env.Backend.Store, module) is { } change && isAwaited(change))
         {
             // An earlier failure may be that of another change.
             hasSeenAttempt |= pending.IsBusy(module);
             var problem = pending.FindProblem(module);
-            if ((hasSeenAttempt && problem is not null) || env.Clock() > end)
+            var timeout = hasSeenAttempt ? BusyTimeout : WaitTimeout;
+            if ((hasSeenAttempt && problem is not null) || env.Clock() - start > timeout)
             {
                 return $"the last change of the options or data of {module} is unfinished{ModuleAgent.Because(problem ?? "")}";
             }

@@ -23,8 +23,10 @@ internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules
 
     /// <param name="duration">How long the module must have been serving.</param>
     /// <param name="timeout">The time in which its data is changed does not count.</param>
+    /// <param name="wasEnabled">The caller has just enabled it, which this manager may not know yet.</param>
     /// <returns>Its readiness when it works, when it has failed, or after the timeout.</returns>
-    public async Task<Readiness> WaitAsync(string module, TimeSpan duration, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<Readiness> WaitAsync(
+        string module, TimeSpan duration, TimeSpan timeout, bool wasEnabled, CancellationToken cancellationToken)
     {
         var start = env.Clock();
         var end = start + timeout;
@@ -38,7 +40,7 @@ internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules
             var readiness = Readiness.Of(env, module, modules.Find(module));
             var now = env.Clock();
             end = readiness.IsChangingData && now - start < DataTimeout ? now + timeout : end;
-            var isDisabled = !env.Backend.EnabledModules.Contains(module) && now - start > EnableDelay;
+            var isDisabled = !wasEnabled && !env.Backend.EnabledModules.Contains(module) && now - start > EnableDelay;
             if (readiness.HasFailed || isDisabled)
             {
                 return readiness with { HasFailed = true };
@@ -67,7 +69,7 @@ internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules
         await using var client = new ClientWatch(request, env.Time, cancellationToken);
         try
         {
-            var readiness = await WaitAsync(module, duration, timeout, client.Token);
+            var readiness = await WaitAsync(module, duration, timeout, wasEnabled: false, client.Token);
             return readiness switch
             {
                 _ when readiness.WorksAfter(duration) => CommandResult.Success($"module '{module}' works\n"),

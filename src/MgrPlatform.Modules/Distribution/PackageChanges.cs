@@ -218,7 +218,7 @@ internal sealed partial class PackageChanges(
             return $" and starts{mode} when this command has finished";
         }
 
-        var readiness = await arrival.WaitAsync(module, options.ArrivalTime, ArrivalTimeout, cancellationToken);
+        var readiness = await arrival.WaitAsync(module, options.ArrivalTime, ArrivalTimeout, isEnabled, cancellationToken);
         var agent = modules.Find(module);
         var isPartial = agent is not null && LoadResult.OfStart(agent, commands).HasRefusedCommands;
         var running = isPartial ? $"has started{mode}, but it has commands that cannot be called" : $"runs{mode}";

@@ -102,6 +102,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <inheritdoc cref="ModuleMachine.AttachLine"/>
     public string? AttachLine => Standing.AttachLine;
 
+    /// <summary>A restore or an import has not finished.</summary>
+    public bool AwaitsData => PendingChange.Find(_env.Backend.Store, Name) is { Data: not null };
+
     /// <summary>For the trial load of a package: what its installation would change.</summary>
     public PendingChange? TrialChange { get; set; }
 

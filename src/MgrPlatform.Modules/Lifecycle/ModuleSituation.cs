@@ -61,6 +61,7 @@ public sealed record ModuleSituation(ModuleCondition Condition, string Explanati
             ModuleCondition.Building when standing.State == ModuleState.Running =>
                 "is building, and its old code still runs; try again when the build has finished",
             ModuleCondition.Building => "is building; try again when the build has finished",
+            ModuleCondition.Starting when agent.AwaitsData => "starts when its stored data has been replaced; try again later",
             ModuleCondition.Migrating => "is migrating its stored data; try again later",
             ModuleCondition.Attaching =>
                 $"is waiting for a runner to be started by hand; to start it normally, run 'ceph module detach {name}'",

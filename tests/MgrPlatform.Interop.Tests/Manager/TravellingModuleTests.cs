@@ -78,50 +78,47 @@ public sealed class TravellingModuleTests : IAsyncDisposable
     {
         const string Step = """
             def migrate_store(self, from_version):
-                    def move(pair): self.set_store('new/' + pair[0][4:], pair[1]); self.set_store(pair[0], None)
-                    with __import__('concurrent.futures').futures.ThreadPoolExecutor(32) as pool:
-                        list(pool.map(move, self.get_store_prefix('old/').items()))
+                    for key, value in sorted(self.get_store_prefix('day/').items()):
+                        if not value.startswith('new '): self.set_store(key, 'new ' + value)
             """;
         await StartClusterAsync(CephRelease.Pacific);
         await StartAsync("a", "b");
         var values = Enumerable.Range(0, 5000)
-            .ToDictionary(static day => $"old/{day:0000}", static day => Encoding.UTF8.GetBytes($"Zürich 😀 {day}"));
+            .ToDictionary(static day => $"day/{day:0000}", static day => Encoding.UTF8.GetBytes($"Zürich 😀 {day}"));
         values["binary"] = [0xff, 0x00, 0xc3];
         values["empty"] = [];
         var original = new StoreExport("hello", 1, null, null, values).ToBytes();
-        await File.WriteAllBytesAsync(Path.Combine(Cluster.Folder, "data.json"), original, Token);
         await Cluster.AskAsync($"module install -i {Package("1.0.0")}", Token);
-        var second = TestPackage.Make(
-            Cluster.Folder, "2.0.0", more: Step, fields: """ "store_version": 2, "capabilities": {"store": ["*"]} """);
-        var upgrade = $"module upgrade hello -i {Cluster.PathInside(Path.GetFileName(second))}"
-            + " --option log_level=info --option log_to_file=no";
+        const string Fields = """ "store_version": 2, "capabilities": {"store": ["*"]} """;
+        var second = await File.ReadAllBytesAsync(TestPackage.Make(Cluster.Folder, "2.0.0", more: Step, fields: Fields), Token);
+        const string Upgrade = """{"prefix": "module upgrade", "module": "hello", "option": ["log_level=info"]}""";
+        const string Rollback = """{"prefix": "module rollback", "module": "hello", "restore_data": true}""";
 
-        Assert.Equal(original, await InterruptAsync($"module import hello -i {Cluster.PathInside("data.json")}", "old/0500", "1.0.0"));
-        var migrated = await InterruptAsync(upgrade, "new/0500", "2.0.0");
+        Assert.Equal(original, await InterruptAsync("""{"prefix": "module import", "module": "hello"}""", original, "1.0.0"));
+        var migrated = await InterruptAsync(Upgrade, second, "2.0.0");
         Assert.Equal("info", (await Cluster.AskAsync("config get mgr mgr/hello/log_level", Token)).Trim());
-        Assert.Equal(original, await InterruptAsync("module rollback hello --restore-data", "old/0500", "1.0.0"));
+        Assert.Equal(original, await InterruptAsync(Rollback, [], "1.0.0"));
         Assert.DoesNotContain("mgr/hello/", await Cluster.AskAsync("config dump", Token), StringComparison.Ordinal);
         Assert.Equal(migrated, await ExportAsync("--copy 1"));
-        Assert.Equal(migrated, await InterruptAsync(upgrade, "new/0500", "2.0.0"));
-        Assert.Equal(5000, StoreExport.Parse(migrated).Values.Keys.Count(static key => key.StartsWith("new/", StringComparison.Ordinal)));
+        Assert.Equal(migrated, await InterruptAsync(Upgrade, second, "2.0.0"));
+        Assert.Equal(5000, StoreExport.Parse(migrated).Values.Values.Count(static value => value.AsSpan().StartsWith("new Z"u8)));
 
-        // The manager is killed when the command has written this key, which is early among its thousands of writes.
-        async Task<byte[]> InterruptAsync(string words, string key, string version)
+        // The manager is killed when the command has changed an early one of its thousands of keys.
+        async Task<byte[]> InterruptAsync(string command, byte[] input, string version)
         {
+            const string Read = """{"prefix": "config-key get", "key": "mgr/hello/day/0100"}""";
             var watch = Stopwatch.StartNew();
-            var step = Cluster.AskAsync(words, Token);
-            await Eventually.SeeAsync(
-                () => AskMonitorAsync($$"""{"prefix":"config-key get","key":"mgr/hello/{{key}}"}"""),
-                value => value.Length > 0 || step.IsCompleted,
-                $"{key} is stored",
-                Token);
-            Assert.False(step.IsCompleted, step.Exception?.Message);
+            var before = await AskMonitorAsync(Read);
+            var step = Client.Manager.CommandAsync(command, input, TimeSpan.FromMinutes(10), Token);
+            await Eventually.SeeAsync(() => AskMonitorAsync(Read), value => value != before || step.IsCompleted, "a change", Token);
+            Assert.False(step.IsCompleted, step.IsCompleted ? (await step).Status : "");
             var active = Client.Monitors.Maps.MgrMap!.ActiveName;
             await KillAsync(active);
             await StartAsync(active);
-            await step;
+            var result = await step;
+            Assert.True(result.IsSuccess, result.Status);
             await Cluster.AskAsync("module wait hello --seconds 0", Token);
-            TestContext.Current.TestOutputHelper!.WriteLine($"{watch.Elapsed.TotalSeconds:0.0} s: {words}");
+            TestContext.Current.TestOutputHelper!.WriteLine($"{watch.Elapsed.TotalSeconds:0.0} s: {result.OutputText}");
             Assert.Equal(version, (await Cluster.AskAsync("hello", Token)).Trim());
             return await ExportAsync("");
         }

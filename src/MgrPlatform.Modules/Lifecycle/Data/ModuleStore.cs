@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Unicode;
@@ -20,12 +19,9 @@ internal sealed class ModuleStore(IModuleBackend backend, string module)
     public string ComputeDigest()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var length = new byte[sizeof(int)];
-        foreach (var bytes in Pairs.SelectMany(static pair => new[] { pair.Key, pair.Value }).Select(Encoding.UTF8.GetBytes))
+        foreach (var (key, value) in Pairs)
         {
-            BinaryPrimitives.WriteInt32LittleEndian(length, bytes.Length);
-            hash.AppendData(length);
-            hash.AppendData(bytes);
+            hash.AppendData(Encoding.UTF8.GetBytes($"{key.Length},{value.Length}:{key}{value}"));
         }
 
         return Convert.ToHexStringLower(hash.GetHashAndReset());
