@@ -70,10 +70,12 @@ public sealed class HandlerResultTests
 
     private sealed class Results : MgrModule
     {
+#pragma warning disable CA1859 // The test is about the difference between the declared type and the actual one.
         [ModuleCommand("refresh")]
         [ModuleRoute("GET", "/refresh")]
         [RemoteMethod]
         public static Task RefreshAsync() => Task.FromResult("session");
+#pragma warning restore CA1859
 
         [ModuleRoute("GET", "/busy")]
         public static CommandReply Busy() => CommandReply.Failure(ErrorCode.Busy, "try later");
