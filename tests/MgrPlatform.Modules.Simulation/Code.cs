@@ -1,3 +1,5 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;
 
@@ -14,17 +16,49 @@ internal enum Traits
     HandsOverState = 16,
     ConvertsWhileLoading = 32,
     SendsWhileLoading = 64,
-    DeclaresStoreVersion = 128,
+    MigratesStore = 128,
     ChangesStandbyMode = 256,
     SavesInShutdown = 512,
+    MayWriteWhileLoading = 1024,
+    WritesFileWhileLoading = 2048,
+    WritesFileInServe = 4096,
+}
+
+/// <summary>How a version's migration step behaves.</summary>
+internal enum Migration
+{
+    Works,
+
+    /// <summary>It takes longer than the start timeout, but keeps writing.</summary>
+    IsSlow,
+    FailsAtOnce,
+    FailsAfterWrites,
+    HangsAfterWrites,
 }
 
 /// <summary>One version of a module.</summary>
 internal sealed record Code(string Name, Traits Traits, int Version = 1)
 {
+    public const string OptionName = "limit";
+
+    private const string ReleasedLevel = "0.8";
+    private const string ExclusiveLevel = "0.9";
+
     public string Standby { get; init; } = "cold";
 
+    public string Level { get; init; } = ExclusiveLevel;
+
     public int StoreVersion { get; init; } = 1;
+
+    /// <summary>Whether the manifest has the field <c>store_version</c>.</summary>
+    public bool HasStoreVersion { get; init; }
+
+    public Migration Migration { get; init; }
+
+    public bool WritesWhileLoading { get; init; }
+
+    /// <summary>The value of the option that is installed with this package; null if the option is reset.</summary>
+    public string? Option { get; init; }
 
     /// <summary>Its constructor throws at its end.</summary>
     public bool IsBroken { get; init; }
@@ -35,25 +69,79 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
     /// <summary>It keeps running although it cannot listen, as <c>prometheus</c> does.</summary>
     public bool HasUnusableAddress => KeepsPorts && Version % 7 == 0;
 
-    public StoredPackage Package => new($"{Version}", $"{Version:x64}");
+    /// <summary>As in mgrp 0.7, the changes of its constructor are made while the old run still runs.</summary>
+    public bool MayOverlapWhileLoading => Level == ReleasedLevel && !HasStoreVersion;
 
     public bool Has(Traits any) => (Traits & any) != 0;
 
+    /// <summary>A working successor, with a random manifest.</summary>
+    public Code Next(World world)
+    {
+        var migrates = Has(Traits.MigratesStore) && world.OneIn(2);
+        var storeVersion = StoreVersion + (migrates ? 1 : 0);
+        var hasStoreVersion = storeVersion > 1 || world.OneIn(3);
+        var version = world.Versions.Count + 1;
+
+        // A constructor that converts data is correct only if the old run cannot write meanwhile.
+        var needsLevel = Has(Traits.ConvertsWhileLoading) && !hasStoreVersion;
+        return new Code(Name, Traits, version)
+        {
+            Standby = Has(Traits.ChangesStandbyMode) ? world.AnyOf("warm", "warm", "cold", "serve") : Standby,
+            Level = needsLevel ? ExclusiveLevel : world.AnyOf(ReleasedLevel, ExclusiveLevel),
+            StoreVersion = storeVersion,
+            HasStoreVersion = hasStoreVersion,
+            Migration = migrates && world.OneIn(4) ? Migration.IsSlow : Migration.Works,
+            WritesWhileLoading = Has(Traits.MayWriteWhileLoading) && world.OneIn(2),
+            Option = Has(Traits.Package) && !world.OneIn(4) ? $"{version}" : null,
+        };
+    }
+
+    /// <summary>A successor whose constructor or migration step always fails.</summary>
+    public Code NextDefective(World world)
+    {
+        var next = Next(world);
+        return next.StoreVersion > StoreVersion
+            ? next with { Migration = world.AnyOf(Migration.FailsAtOnce, Migration.FailsAfterWrites, Migration.HangsAfterWrites) }
+            : next with { IsBroken = true };
+    }
+
     public Plugin ToPlugin(string folder, ulong stamp)
     {
-        var capabilities = new PluginCapabilities { Store = ["*"], Commands = ["osd set"], Rados = true };
-        var limits = new PluginLimits { Concurrency = 1 };
-        var manifest = new PluginManifest(
-            Name, $"{Version}", "", PluginLanguage.JavaScript, null, null, IsInHost: false, Standby == "warm", capabilities, limits)
-        {
-            StoreVersion = StoreVersion,
-            HasStoreVersion = true,
-            KeepsPorts = KeepsPorts,
-        };
-        return new Plugin(Name, folder, manifest, null, stamp)
+        var (manifest, problems) = ManifestReader.Read(WriteManifest());
+        return new Plugin(Name, folder, manifest ?? throw new InvalidOperationException(string.Join("; ", problems)), null, stamp)
         {
             ServesStandby = Standby == "serve",
             IsPartOfCeph = Has(Traits.PartOfCeph),
         };
+    }
+
+    /// <param name="scratch">A directory for temporary files.</param>
+    public byte[] Pack(string scratch)
+    {
+        var manifest = Path.Combine(scratch, PluginManifest.FileName);
+        File.WriteAllBytes(manifest, WriteManifest());
+        var files = new Dictionary<string, string> { [PluginManifest.FileName] = manifest };
+        return File.ReadAllBytes(PackageWriter.Write(ToPlugin(scratch, stamp: 0), files, scratch));
+    }
+
+    private byte[] WriteManifest()
+    {
+        var manifest = new JsonObject
+        {
+            ["name"] = Name,
+            ["version"] = $"{Version}",
+            ["language"] = "javascript",
+            ["level"] = Level,
+            ["standby"] = Standby,
+            ["keep_ports"] = KeepsPorts,
+            ["capabilities"] = JsonNode.Parse("""{"store": ["*"], "commands": ["osd set"], "rados": true}"""),
+            ["limits"] = new JsonObject { ["concurrency"] = 1 },
+        };
+        if (HasStoreVersion)
+        {
+            manifest["store_version"] = StoreVersion;
+        }
+
+        return JsonSerializer.SerializeToUtf8Bytes(manifest);
     }
 }

@@ -7,7 +7,6 @@ namespace MgrPlatform.Modules.Simulation;
 internal sealed partial class History(World world, SortedDictionary<string, int> events, TextWriter? trace) : ILoggerFactory
 {
     private readonly Dictionary<string, int> _acknowledged = [];
-    private readonly Dictionary<string, int> _storeVersions = [];
 
     /// <summary>The first violation of each rule.</summary>
     public SortedDictionary<string, string> Violations { get; } = new(StringComparer.Ordinal);
@@ -15,7 +14,7 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
     /// <summary>All runs, by their ID.</summary>
     public List<SimulatedRunner> Runs { get; } = [];
 
-    public void Note(string text) => trace?.WriteLine($"{world.Time.Now.TotalSeconds,10:0.000} {text}");
+    public void Note(string text) => trace?.WriteLine($"{world.Time.Now.TotalSeconds,10:0.000} {WithoutRandomParts(text)}");
 
     /// <summary>The counts show that the seeds reach the cases that the rules are about.</summary>
     public void Count(string what) => events[what] = events.GetValueOrDefault(what) + 1;
@@ -32,9 +31,15 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
     /// <summary>A run has started its work, or the host has passed one of its changes on. The monitors refuse a replaced term.</summary>
     public void Acted(SimulatedRunner run)
     {
+        if (run.IsLoading && run.Code.MayOverlapWhileLoading)
+        {
+            Count("changes of constructors at a released level");
+            return;
+        }
+
         var others = world.Runners.Where(other => other != run && other.Term == run.Term && other.Code.Name == run.Code.Name);
         var rival = others.FirstOrDefault(other => other.HasStarted || (other.HasActed && other.Id > run.Id));
-        Require(rival is null, "two runs act at once", $"{run} and {rival}");
+        Require(rival is null, run.IsLoading ? "a constructor acts while another run does" : "two runs act at once", $"{run} and {rival}");
         run.HasActed = true;
     }
 
@@ -46,10 +51,7 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
         Require(unfenced is null, "a run starts before its predecessor is blocklisted", run);
         if (run.Term.IsActive)
         {
-            var kept = world.Monitors.FindInstallation(name)?.Packages;
-            Require(kept?.Contains(run.Code.Package) != false || !run.WasDroppedLongAgo, "a version starts that is no longer kept", run);
-            Require(run.Code.StoreVersion >= _storeVersions.GetValueOrDefault(name), "older code starts on newer data", run);
-            _storeVersions[name] = run.Code.StoreVersion;
+            Require(!run.WasDroppedLongAgo, "a version starts that is no longer kept", run);
         }
     }
 
@@ -73,6 +75,9 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
     [GeneratedRegex(@"(?<=127\.0\.0\.1:)[0-9]+")]
     private static partial Regex Port();
 
+    private string WithoutRandomParts(string text) =>
+        Port().Replace(text, "PORT").Replace(world.Scratch, "SCRATCH", StringComparison.Ordinal);
+
     private sealed class Logger(History history, string category) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
@@ -83,7 +88,7 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            history.Note($"    {category}: {Port().Replace(formatter(state, exception), "PORT")}");
+            history.Note($"    {category}: {formatter(state, exception)}");
             history.Require(exception is null, "the host has an internal error", exception);
         }
     }

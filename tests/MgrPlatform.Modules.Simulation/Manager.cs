@@ -24,15 +24,13 @@ internal sealed class Manager(World world, string name) : IRuntime
 
     public async Task RunAsync()
     {
-        // For what the host writes without ILocalFiles, none of which decides whether a module runs.
-        var state = Directory.CreateTempSubdirectory("module-simulation-");
+        // For packages, and for what the host writes without ILocalFiles.
+        var state = Path.Combine(world.Scratch, name);
         while (!IsFinished)
         {
-            await RunTermAsync(state.FullName);
+            await RunTermAsync(state);
             await world.DelayUpToAsync(3);
         }
-
-        state.Delete(recursive: true);
     }
 
     public string? FindObstacle(RunnerStart start) => null;
@@ -40,6 +38,11 @@ internal sealed class Manager(World world, string name) : IRuntime
     public async Task<IRunner> StartAsync(RunnerStart start, CancellationToken cancellationToken)
     {
         await world.DelayUpToAsync(0.2).WaitAsync(cancellationToken);
+        if (world.Versions[start.Plugin.Version].Has(Traits.WritesFileWhileLoading))
+        {
+            Disk.ProbeWrite(start.Plugin.Folder);
+        }
+
         return new SimulatedRunner(world, Term!, start);
     }
 
@@ -49,6 +52,8 @@ internal sealed class Manager(World world, string name) : IRuntime
         await using (var services = Compose(term, stateDirectory))
         {
             term.Host = services.GetRequiredService<ModuleHost>();
+            term.Host.ModuleChanged += term.NoteStatus;
+            Disk.Cache = services.GetRequiredService<PackageCache>();
             Term = term;
             if (!world.IsSidecar)
             {

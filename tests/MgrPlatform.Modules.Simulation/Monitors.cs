@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Storage;
@@ -9,6 +10,8 @@ namespace MgrPlatform.Modules.Simulation;
 /// <summary>The cluster's store, its enabled modules and its choice of the active manager.</summary>
 internal sealed class Monitors(World world)
 {
+    /// <summary>The keys outside <c>mgr/</c>, which no manager caches.</summary>
+    private readonly SortedDictionary<string, byte[]> _chunks = new(StringComparer.Ordinal);
     private Task _lastCommit = Task.CompletedTask;
 
     public event Action<BackendEvent>? Changed;
@@ -19,12 +22,11 @@ internal sealed class Monitors(World world)
 
     public KeySnapshot Store { get; private set; } = KeySnapshot.Empty;
 
+    public KeySnapshot Options { get; private set; } = KeySnapshot.Empty;
+
     public ImmutableSortedSet<string> Enabled { get; private set; } = [];
 
     public Term? Active { get; private set; }
-
-    /// <summary>When each version of a package left its module's record.</summary>
-    public Dictionary<StoredPackage, TimeSpan> Dropped { get; } = [];
 
     /// <summary>Changes are applied in order. One that was sent is applied even if its sender has stopped waiting.</summary>
     public Task CommitAsync(Action change)
@@ -42,8 +44,43 @@ internal sealed class Monitors(World world)
 
     public void Set(string key, string? value)
     {
+        var module = key.StartsWith(PackageRecords.ModulePrefix, StringComparison.Ordinal) ? key.Split('/')[^1] : null;
+        var old = module is null ? null : FindInstallation(module);
         Store = Store.With(key, value);
+        if (module is not null && FindInstallation(module) is { } record)
+        {
+            world.Upgrades.RecordChanged(module, old, record);
+        }
+
         Changed?.Invoke(new BackendEvent.StoreChanged([key]));
+    }
+
+    public void SetOption(string key, string? value)
+    {
+        world.History.Note($"the option {key} is {value ?? "reset"}");
+        Options = Options.With(key, value);
+        Changed?.Invoke(new BackendEvent.OptionsChanged([key]));
+    }
+
+    public CommandResult RunKeyCommand(string prefix, string key, ReadOnlyMemory<byte> input)
+    {
+        switch (prefix)
+        {
+            case "config-key set":
+                _chunks[key] = input.ToArray();
+                return CommandResult.Done;
+            case "config-key rm":
+                _chunks.Remove(key);
+                return CommandResult.Done;
+            case "config-key get":
+                return _chunks.TryGetValue(key, out var chunk)
+                    ? new CommandResult(0, chunk, "")
+                    : CommandResult.Failure(Errno.NotFound, "the key does not exist");
+            case "config-key ls":
+                return CommandResult.Success(JsonSerializer.Serialize(_chunks.Keys.Concat(Store.Keys)));
+            default:
+                throw new NotSupportedException(prefix);
+        }
     }
 
     public void SetEnabled(string module, bool isEnabled)
@@ -53,18 +90,6 @@ internal sealed class Monitors(World world)
     }
 
     public Installation? FindInstallation(string module) => new PackageRecords(Store).Find(module);
-
-    public void Install(Code code, bool isRollback)
-    {
-        var old = FindInstallation(code.Name);
-        if ((isRollback ? old?.Current : old?.Previous) is { } dropped)
-        {
-            Dropped[dropped] = world.Time.Now;
-        }
-
-        var record = new Installation(Installation.CurrentFormat, code.Package, isRollback ? null : old?.Current, isRollback);
-        Set(PackageRecords.ModulePrefix + code.Name, PackageRecords.Installations.Encode(record));
-    }
 
     public void Fail(Term term)
     {

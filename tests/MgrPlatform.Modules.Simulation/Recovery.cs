@@ -11,11 +11,14 @@ internal sealed class Recovery(World world, Operator person)
     /// <summary>Long enough for the host to kill a hanging run, restart the module, and yield to a standby.</summary>
     private const int SettleSeconds = 200;
 
+    private static readonly TimeSpan RecoveryTime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(15);
+
     private History History => world.History;
 
     public async Task CheckAsync()
     {
-        world.Wanted.Values.Where(static code => code.IsBroken).ToList().ForEach(code => person.Publish(code));
+        FixDefects();
         await world.Time.AdvanceAsync(world.OneIn(100) ? 3 * 3600 : world.AnyOf(SettleSeconds, SettleSeconds, 2 * SettleSeconds));
         if (world.Monitors.Active is { } active && !world.Monitors.Outage.IsDown && IsSettled(active))
         {
@@ -25,7 +28,7 @@ internal sealed class Recovery(World world, Operator person)
         }
 
         var obstacles = RemoveObstacles();
-        await world.Time.AdvanceAsync(60);
+        await WaitForRecoveryAsync();
         History.Require(world.Monitors.Active is not null, "no manager is active", obstacles);
         if (world.Monitors.Active is { } term)
         {
@@ -60,8 +63,22 @@ internal sealed class Recovery(World world, Operator person)
         }
 
         world.Storage.End();
-        await world.Time.AdvanceAsync(60);
+        await WaitForRecoveryAsync();
         await CheckModulesAsync(term, "an unexplained hang");
+    }
+
+    /// <summary>Only this module notices that the active manager's disk is bad. In a round, another one usually notices first.</summary>
+    public async Task CheckBadDiskAsync(string module)
+    {
+        if (world.Monitors.Active is not { } term || FindStarted(module) is not { } run)
+        {
+            return;
+        }
+
+        term.Manager.Disk.WriteError = Disk.ReadOnly;
+        run.Crash();
+        History.Count("bad disks that only one module notices");
+        await CheckAsync();
     }
 
     /// <summary>A write from <c>serve</c> waits for the monitors, so no other run of the module can start until they return.</summary>
@@ -73,9 +90,9 @@ internal sealed class Recovery(World world, Operator person)
         }
 
         world.Monitors.Outage.Begin();
-        _ = writer.CallHostAsync("set_store", new { key = "note", value = $"0@{writer.Id}" });
+        _ = writer.WriteAsync("note", $"0@{writer.Id}");
         await world.Time.AdvanceAsync(1);
-        person.Publish(world.Wanted[module]);
+        person.Publish(world.Wanted[module].Next(world));
         await world.Time.AdvanceAsync(SettleSeconds);
         History.Require(FindStarted(module) is not null, "a reload stops a module for the rest of a monitor outage", module);
         if (world.OneIn(2))
@@ -87,15 +104,45 @@ internal sealed class Recovery(World world, Operator person)
         }
 
         var obstacles = RemoveObstacles();
-        await world.Time.AdvanceAsync(60);
+        await WaitForRecoveryAsync();
         await CheckModulesAsync(term, obstacles);
     }
 
     private static ModuleStatus? StatusOf(Term term, string module) => term.Host.FindAgent(module)?.Status();
 
-    /// <summary>It has used up its restarts by its own fault, so it rightly waits for an operator.</summary>
+    /// <summary>It has used up its restarts by its own fault, so it is rightly retried only slowly.</summary>
     private static bool HasGivenUp(Term term, string module) => StatusOf(term, module) is { State: ModuleState.Failed, BlockedBy: "" }
         && term.OwnFaults.Count(name => name == module) > term.Host.Options.Restarts.Restarts;
+
+    /// <summary>The operator replaces code that cannot work, unless the host is still deciding on it.</summary>
+    private void FixDefects()
+    {
+        foreach (var code in world.Wanted.Values.Where(world.Upgrades.IsDefective).ToList())
+        {
+            if (person.CommandsFor(code.Name) == 0 && world.Monitors.FindInstallation(code.Name)?.Watch is null)
+            {
+                person.Publish(code.Next(world));
+            }
+        }
+    }
+
+    /// <summary>Waits for a minute without an upgrade or a migration, and for the next retry of each module that has failed.</summary>
+    private async Task WaitForRecoveryAsync()
+    {
+        var start = world.Time.Now;
+        do
+        {
+            await world.Time.AdvanceAsync(5);
+            FixDefects();
+        }
+        while (world.Time.Now - start < 2 * MaxRetryDelay && (IsRecent(start) || IsRecent(world.Upgrades.LastActivity) || AwaitsRetry()));
+
+        bool IsRecent(TimeSpan time) => world.Time.Now - time < RecoveryTime;
+
+        // The delay doubles, so it is at most a minute longer than all the earlier ones together.
+        bool AwaitsRetry() => world.Monitors.Active is { } term && term.FailedSince.Any(failed => HasGivenUp(term, failed.Key)
+            && IsRecent(start + TimeSpan.FromTicks(Math.Min((start - failed.Value + RecoveryTime).Duration().Ticks, MaxRetryDelay.Ticks))));
+    }
 
     private SimulatedRunner? FindStarted(string module) => world.Runners.Find(runner => runner.Code.Name == module && runner.HasStarted);
 
@@ -125,9 +172,12 @@ internal sealed class Recovery(World world, Operator person)
         if (disk is { WriteError: not 0, Missing.Count: 0 } && hasStandby && !hasYielded)
         {
             var stopped = world.Monitors.Enabled.FirstOrDefault(
-                module => StatusOf(term, module)?.State != ModuleState.Running && !HasGivenUp(term, module));
+                module => !IsWorking(module) && !HasGivenUp(term, module));
             History.Require(stopped is null, "a manager with a bad disk stays active", stopped);
         }
+
+        bool IsWorking(string module) =>
+            StatusOf(term, module)?.State == ModuleState.Running && FindStarted(module)?.WillFailInServe != true;
     }
 
     private async Task CheckIndependenceAsync(Term term)
@@ -145,11 +195,13 @@ internal sealed class Recovery(World world, Operator person)
     {
         var disk = world.Monitors.Active?.Manager.Disk;
         var obstacles = (world.Storage.IsDown ? " storage" : "") + (world.Monitors.Outage.IsDown ? " monitors" : "")
-            + (disk?.WriteError > 0 ? " disk" : "") + (disk?.Missing.Count > 0 ? " files" : "");
+            + (disk?.WriteError > 0 ? " disk" : "") + (disk?.IsNearlyFull == true ? " space" : "")
+            + (disk?.Missing.Count > 0 ? " files" : "");
         History.Note($"removing the obstacles:{obstacles}");
         foreach (var manager in world.Managers)
         {
             manager.Disk.WriteError = 0;
+            manager.Disk.IsNearlyFull = false;
             manager.Disk.Missing.Clear();
         }
 
@@ -162,14 +214,14 @@ internal sealed class Recovery(World world, Operator person)
 
     private async Task CheckModulesAsync(Term term, string obstacles)
     {
-        var modules = world.Monitors.Enabled.Where(module => !HasGivenUp(term, module));
-        var calls = modules.Select(module => (module, person.CallAsync(term, $"{module} add"))).ToList();
+        var calls = world.Monitors.Enabled.Select(module => (module, person.CallAsync(term, $"{module} add"))).ToList();
         await world.Time.AdvanceAsync(1);
         foreach (var (module, call) in calls)
         {
             var reply = call.IsCompletedSuccessfully ? (await call).OutputText + (await call).Status : "no reply";
             var wanted = $"{world.Wanted[module].Version}";
-            History.Require(reply == wanted, $"no recovery within a minute after [{obstacles.Trim()}]", $"{module} {wanted}: {reply}");
+            var rule = HasGivenUp(term, module) ? "a failed module is not retried" : "no recovery within a minute";
+            History.Require(reply == wanted, $"{rule} after [{obstacles.Trim()}]", $"{module} {wanted}: {reply}");
         }
     }
 }

@@ -7,15 +7,19 @@ internal sealed class Scenario(World world)
 
     private const int Rounds = 4;
     private const int TransitionsPerRound = 25;
+    private const int MaxPackageCommands = 2;
 
     private static readonly Code[] Modules =
     [
-        new(Recovery.IndependentModule, Traits.ChangesStandbyMode | Traits.SavesInShutdown),
-        new("handing", Traits.HandsOverState | Traits.ThrowsWithoutStorage | Traits.SavesInShutdown),
-        new("ported", Traits.Package | Traits.ConvertsWhileLoading | Traits.SavesInShutdown),
+        new(Recovery.IndependentModule, Traits.ChangesStandbyMode | Traits.SavesInShutdown | Traits.WritesFileWhileLoading),
+        new("handing", Traits.HandsOverState | Traits.ThrowsWithoutStorage | Traits.SavesInShutdown | Traits.MigratesStore),
+        new("marking", Traits.MayWriteWhileLoading | Traits.SavesInShutdown | Traits.WritesFileInServe),
+        new("ported", Traits.Package | Traits.ConvertsWhileLoading | Traits.SavesInShutdown | Traits.WritesFileWhileLoading),
         new("sender", Traits.SendsWhileLoading | Traits.HandsOverState | Traits.WaitsForStorage),
-        new("versioned", Traits.Package | Traits.DeclaresStoreVersion | Traits.ChangesStandbyMode),
-        new("volumes", Traits.PartOfCeph | Traits.WaitsForStorage),
+        new(
+            "versioned",
+            Traits.Package | Traits.MigratesStore | Traits.ChangesStandbyMode | Traits.SavesInShutdown | Traits.MayWriteWhileLoading),
+        new("volumes", Traits.PartOfCeph | Traits.WaitsForStorage | Traits.WritesFileWhileLoading),
     ];
 
     private readonly Operator _operator = new(world);
@@ -23,10 +27,11 @@ internal sealed class Scenario(World world)
     private enum Kind
     {
         Publish,
-        PublishBroken,
+        PublishDefective,
         RollBack,
         Reload,
         Toggle,
+        InterruptUpgrade,
         Crash,
         Hang,
         Failover,
@@ -39,9 +44,9 @@ internal sealed class Scenario(World world)
 
     public async Task RunAsync()
     {
-        foreach (var code in Modules)
+        foreach (var code in Modules.Where(static code => !code.Has(Traits.Package)))
         {
-            _operator.Publish(code);
+            _operator.Publish(code.Next(world));
             world.Monitors.SetEnabled(code.Name, isEnabled: true);
         }
 
@@ -56,6 +61,16 @@ internal sealed class Scenario(World world)
                 _ = _operator.CallAsync(first, $"{status.Name} peek");
             }
         };
+        foreach (var code in Modules.Where(static code => code.Has(Traits.Package)))
+        {
+            _operator.Publish(code.Next(world));
+        }
+
+        for (var second = 0; second < 60 && world.Wanted.Count < Modules.Length; second++)
+        {
+            await world.Time.AdvanceAsync(1);
+        }
+
         for (var round = 0; round < Rounds; round++)
         {
             await RunRoundAsync();
@@ -67,6 +82,11 @@ internal sealed class Scenario(World world)
             await new Recovery(world, _operator).CheckUnexplainedHangAsync("sender");
         }
 
+        if (world.OneIn(2))
+        {
+            await new Recovery(world, _operator).CheckBadDiskAsync("marking");
+        }
+
         await new Recovery(world, _operator).CheckPendingWriteAsync(Recovery.IndependentModule);
         foreach (var manager in world.Managers)
         {
@@ -76,6 +96,7 @@ internal sealed class Scenario(World world)
 
         await world.Time.AdvanceAsync(60);
         world.History.Require(managers.IsCompletedSuccessfully, "a host does not stop", managers.Exception);
+        Directory.Delete(world.Scratch, recursive: true);
     }
 
     /// <summary>A round has only some kinds and mostly one module, so that its transitions overlap instead of hiding each other.</summary>
@@ -89,6 +110,11 @@ internal sealed class Scenario(World world)
             var code = world.Wanted[(world.OneIn(3) ? world.AnyOf(Modules) : favorite).Name];
             var kind = world.AnyOf(kinds);
             var manager = world.AnyOf(world.Managers);
+            if (world.Runners.Find(static runner => runner.IsMigrating) is { } migrating && world.OneIn(2))
+            {
+                code = world.Wanted[migrating.Code.Name];
+            }
+
             Call(code);
             if (TryOperate(kind, code, manager) || TryBreak(kind, code, manager))
             {
@@ -117,14 +143,22 @@ internal sealed class Scenario(World world)
     {
         var monitors = world.Monitors;
         var hasQuorum = !monitors.Outage.IsDown;
+        var mayChange = !code.Has(Traits.PartOfCeph) && _operator.CommandsFor(code.Name) < MaxPackageCommands;
         switch (kind)
         {
-            case Kind.Publish when !code.Has(Traits.PartOfCeph) && (hasQuorum || !code.Has(Traits.Package)):
-            case Kind.PublishBroken when !code.Has(Traits.PartOfCeph) && hasQuorum:
-                _operator.Publish(code, isBroken: kind == Kind.PublishBroken);
+            case Kind.Publish when mayChange:
+                _operator.Publish(code.Next(world));
                 return true;
-            case Kind.RollBack when hasQuorum:
-                return _operator.RollBack(code);
+            case Kind.PublishDefective when mayChange:
+                _operator.Publish(code.NextDefective(world));
+                return true;
+            case Kind.RollBack when mayChange && code.Has(Traits.Package):
+                _operator.RollBack(code.Name);
+                return true;
+            case Kind.InterruptUpgrade when mayChange && monitors.Enabled.Contains(code.Name):
+                _operator.Publish(code.Next(world));
+                _ = InterruptAsync(code.Name, world.Versions.Count);
+                return true;
             case Kind.Reload when monitors.Active is { IsEnding: false } term:
                 _ = _operator.ReloadAsync(term, code.Name);
                 return true;
@@ -145,6 +179,25 @@ internal sealed class Scenario(World world)
         }
     }
 
+    /// <summary>Disables and enables a module shortly after a version has loaded, as one does with a module that seems stuck.</summary>
+    private async Task InterruptAsync(string module, int version)
+    {
+        while (world.RunsMisbehave && !world.Runners.Exists(IsLoaded))
+        {
+            await world.DelayUpToAsync(0.5);
+        }
+
+        await world.DelayUpToAsync(world.AnyOf(0.3, 1, 10));
+        if (world.RunsMisbehave && !world.Monitors.Outage.IsDown)
+        {
+            _operator.Disable(module);
+            await world.DelayUpToAsync(2);
+            await world.Monitors.CommitAsync(() => world.Monitors.SetEnabled(module, isEnabled: true));
+        }
+
+        bool IsLoaded(SimulatedRunner run) => run.Code.Version == version && run is { IsLoading: false, Start.Run: > 0 };
+    }
+
     private bool TryBreak(Kind kind, Code code, Manager manager)
     {
         var runners = world.Runners.FindAll(runner => runner.Code.Name == code.Name);
@@ -163,7 +216,8 @@ internal sealed class Scenario(World world)
                 manager.Disk.Missing.SymmetricExceptWith([code.Name]);
                 return true;
             case Kind.BreakDisk:
-                manager.Disk.WriteError = world.AnyOf(0, Disk.Full, Disk.ReadOnly);
+                manager.Disk.IsNearlyFull = world.OneIn(4);
+                manager.Disk.WriteError = manager.Disk.IsNearlyFull ? 0 : world.AnyOf(0, Disk.Full, Disk.ReadOnly);
                 return true;
             case Kind.ToggleStorage:
                 Toggle(world.Storage);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Runtimes;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Simulation;
@@ -11,7 +12,13 @@ namespace MgrPlatform.Modules.Simulation;
 /// </summary>
 internal sealed class SimulatedModule(World world, SimulatedRunner run)
 {
+    private const int SlowMigrationRows = 8;
+    private const int SecondsPerRow = 6;
+
     private readonly Dictionary<string, string> _store = [];
+    private readonly Dictionary<string, string> _options = [];
+    private string? _optionAtLoad;
+    private TimeSpan? _lastMigrationWrite;
     private bool _servesStandby;
     private int _count;
 
@@ -22,12 +29,24 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
 
     private int Layout => Code.Has(Traits.ConvertsWhileLoading) ? Code.Version : Code.StoreVersion;
 
-    public void UpdateStore(JsonElement pairs)
+    public void Notify(string method, JsonElement parameters)
     {
-        foreach (var pair in pairs.EnumerateObject())
+        if (method is PairChanges.Store or PairChanges.Options)
         {
-            _store[pair.Name] = pair.Value.GetString()!;
+            var pairs = method == PairChanges.Store ? _store : _options;
+            Update(pairs, parameters.GetProperty("set"));
+            foreach (var key in parameters.GetProperty("removed").EnumerateArray())
+            {
+                pairs.Remove(key.GetString()!);
+            }
         }
+    }
+
+    public void CheckKill(string reason)
+    {
+        var makesProgress = world.Time.Now - _lastMigrationWrite < TimeSpan.FromSeconds(2 * SecondsPerRow);
+        var hasTimedOut = reason.Contains("start_timeout_s", StringComparison.Ordinal);
+        world.History.Require(!makesProgress || !hasTimedOut, "a migration that makes progress is killed", run);
     }
 
     /// <summary>Called at the moment at which the host sends a request.</summary>
@@ -41,7 +60,9 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
         switch (method)
         {
             case "initialize":
-                UpdateStore(parameters.GetProperty("store"));
+                Update(_store, parameters.GetProperty("store"));
+                Update(_options, parameters.GetProperty("options"));
+                _optionAtLoad = _options.GetValueOrDefault(Code.OptionName);
                 _servesStandby = parameters.GetProperty("standby").GetBoolean();
                 var isAllowed = run.Term.ActiveSince is not null || Code.Standby == (_servesStandby ? "serve" : "warm");
                 world.History.Require(isAllowed, "a standby constructs a module against its manifest", run);
@@ -51,12 +72,17 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                     other => other.Id < run.Id && other.Code.Name == Code.Name && (world.IsSidecar || other.Term == run.Term));
                 world.History.Require(hasPredecessor, "a first run gets a command before 'start'", run);
                 break;
+            case "migrate_store":
+                CheckOptions();
+                break;
             case "import_state":
                 PreparingSince = world.Time.Now;
                 break;
             case "start" when !_servesStandby:
                 PreparingSince ??= world.Time.Now;
                 world.History.Started(run);
+                CheckOptions();
+                CheckData();
                 run.HasStarted = true;
                 break;
             case "shutdown" when parameters.GetProperty("reason").GetString() == "disable":
@@ -74,22 +100,18 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
         {
             case "initialize":
                 await LoadAsync(constructs: !_servesStandby && !parameters.GetProperty("describe").GetBoolean());
+                run.IsLoading = false;
                 return Declare();
             case "migrate_store":
-                world.History.Count("migrations");
-                await ConvertAsync();
+                run.IsMigrating = true;
+                await MigrateAsync();
                 break;
             case "import_state":
                 world.History.Count("hand-overs");
                 _count = parameters.GetProperty("state").GetInt32();
                 break;
-            case "start" when Code.Has(Traits.ThrowsWithoutStorage) && world.Storage.IsDown:
-                throw new ModuleCallException(-Errno.TimedOut, "RADOS timed out");
-            case "start" when Code.HasUnusableAddress:
-                await run.Term.Ports.FailToListenAsync(run);
-                break;
-            case "start" when Code.KeepsPorts:
-                run.Term.Ports.Taken(run, (await run.CallHostAsync("listen", new { address = "127.0.0.1", port = 0 })).Descriptor!);
+            case "start":
+                await StartAsync();
                 break;
             case "command":
                 var number = ++_count;
@@ -97,14 +119,41 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                 world.History.Acknowledged(run, number);
                 return new { retval = 0, stdout = $"{Code.Version}", stderr = "" };
             case "shutdown":
-                var saves = Code.Has(Traits.SavesInShutdown) && parameters.GetProperty("reason").GetString() != "disable";
-                await (saves ? WriteAsync($"count.{Layout}", _count) : Task.CompletedTask);
+                await (Code.Has(Traits.SavesInShutdown) && !_servesStandby ? WriteAsync($"count.{Layout}", _count) : Task.CompletedTask);
                 return new { state = _count };
             default:
                 break;
         }
 
         return new { };
+    }
+
+    private static void Update(Dictionary<string, string> pairs, JsonElement changes)
+    {
+        foreach (var pair in changes.EnumerateObject())
+        {
+            pairs[pair.Name] = pair.Value.GetString()!;
+        }
+    }
+
+    private static int Parse(string number) => int.Parse(number, CultureInfo.InvariantCulture);
+
+    private void CheckOptions()
+    {
+        var (wanted, current) = (Code.Option, _options.GetValueOrDefault(Code.OptionName));
+        var isRight = _optionAtLoad == wanted && current == wanted;
+        var detail = $"{run} needs '{wanted}', has loaded with '{_optionAtLoad}' and has '{current}'";
+        world.History.Require(isRight || !run.Term.IsActive, "code runs with the options of another version", detail);
+    }
+
+    private void CheckData()
+    {
+        if (Code.Has(Traits.MigratesStore) && run.Term.IsActive)
+        {
+            var newer = _store.Keys.FirstOrDefault(key => key.Split('.') is [_, var layout, ..] && Parse(layout) > Layout);
+            var isRight = (Read("layout") ?? 1) == Layout && newer is null;
+            world.History.Require(isRight, "code starts on the data of another version", $"{run} {newer}");
+        }
     }
 
     /// <summary>The command <c>peek</c> is declared as a read, but it counts too.</summary>
@@ -115,9 +164,10 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             new { cmd = $"{Code.Name} add", desc = "", perm = "rw" },
             new { cmd = $"{Code.Name} peek", desc = "", perm = "r" },
         },
+        options = new[] { new { name = Code.OptionName, type = "int" } },
         exports_state = Code.Has(Traits.HandsOverState),
         imports_state = Code.Has(Traits.HandsOverState),
-        migrates_store = Code.Has(Traits.DeclaresStoreVersion),
+        migrates_store = Code.Has(Traits.MigratesStore),
     };
 
     private async Task LoadAsync(bool constructs)
@@ -128,7 +178,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
         }
 
         await (constructs ? ConstructAsync() : Task.CompletedTask);
-        if (Code.IsBroken)
+        if (Code.IsBroken && constructs)
         {
             throw new ModuleCallException(-Errno.Invalid, "the code is broken");
         }
@@ -152,6 +202,12 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             await ConvertAsync();
         }
 
+        if (Code.WritesWhileLoading)
+        {
+            await WriteAsync("loaded", Code.Version);
+            world.History.Count("writes of constructors");
+        }
+
         if (Code.Has(Traits.SendsWhileLoading))
         {
             await run.CallHostAsync("send_command", new { cmd = new { prefix = "osd set", key = "noout", sender = $"@{run.Id}" } });
@@ -160,6 +216,66 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
         _count = Read($"count.{Layout}") ?? 0;
     }
 
+    private async Task StartAsync()
+    {
+        if (Code.Has(Traits.ThrowsWithoutStorage) && world.Storage.IsDown)
+        {
+            throw new ModuleCallException(-Errno.TimedOut, "RADOS timed out");
+        }
+
+        if (Code.HasUnusableAddress)
+        {
+            await run.Term.Ports.FailToListenAsync(run);
+        }
+        else if (Code.KeepsPorts)
+        {
+            run.Term.Ports.Taken(run, (await run.CallHostAsync("listen", new { address = "127.0.0.1", port = 0 })).Descriptor!);
+        }
+
+        if (Code.Has(Traits.WritesFileInServe) && run.Term.Manager.Disk is { WriteError: not 0 } or { IsNearlyFull: true })
+        {
+            _ = FailInServeAsync();
+        }
+    }
+
+    private async Task FailInServeAsync()
+    {
+        run.WillFailInServe = true;
+        await world.DelayUpToAsync(2);
+        if (run.Term.Manager.Disk.WriteError == 0)
+        {
+            run.Term.OwnFaults.Add(Code.Name);
+        }
+
+        world.History.Count("failures in serve");
+        run.Start.Calls.Notify("serve_ended", JsonSerializer.SerializeToElement(new { error = new { message = "cannot write a file" } }));
+    }
+
+    private async Task MigrateAsync()
+    {
+        world.Upgrades.NoteActivity();
+        await (Code.Migration == Migration.FailsAtOnce ? Task.CompletedTask : ConvertAsync());
+        for (var row = 0; Code.Migration == Migration.IsSlow && row < SlowMigrationRows; row++)
+        {
+            await WriteAsync($"row.{Layout}.{row}", row);
+            world.Upgrades.NoteActivity();
+            _lastMigrationWrite = world.Time.Now;
+            await world.Time.DelayAsync(SecondsPerRow);
+        }
+
+        _lastMigrationWrite = null;
+        if (Code.Migration > Migration.IsSlow)
+        {
+            world.History.Count("failed migrations");
+            run.Term.OwnFaults.Add(Code.Name);
+            await (Code.Migration == Migration.HangsAfterWrites ? run.Ended : Task.CompletedTask);
+            throw new ModuleCallException(-Errno.Invalid, "the migration step is broken");
+        }
+
+        world.History.Count(Code.Migration == Migration.IsSlow ? "slow migrations" : "quick migrations");
+    }
+
+    /// <summary>As the manual advises, it writes the new key and then removes the old one.</summary>
     private async Task ConvertAsync()
     {
         var stored = Read("layout") ?? 1;
@@ -167,16 +283,16 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
         {
             await WriteAsync($"count.{Layout}", Read($"count.{stored}") ?? 0);
             await WriteAsync("layout", Layout);
+            await run.WriteAsync($"count.{stored}", null);
         }
     }
 
-    private int? Read(string key) =>
-        _store.TryGetValue(key, out var text) ? int.Parse(text.Split('@')[0], CultureInfo.InvariantCulture) : null;
+    private int? Read(string key) => _store.TryGetValue(key, out var text) ? Parse(text.Split('@')[0]) : null;
 
     private async Task WriteAsync(string key, int number)
     {
         var value = $"{number}@{run.Id}";
-        await run.CallHostAsync("set_store", new { key, value });
+        await run.WriteAsync(key, value);
         _store[key] = value;
     }
 }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Storage;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Simulation;
@@ -14,7 +15,6 @@ internal sealed class SimulatedRunner : IRunner
     private readonly CancellationTokenSource _connection = new();
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isKilled;
-    private bool _hangs;
 
     public SimulatedRunner(World world, Term term, RunnerStart start)
     {
@@ -37,6 +37,17 @@ internal sealed class SimulatedRunner : IRunner
 
     public Code Code { get; }
 
+    /// <summary>Its constructor has not returned yet.</summary>
+    public bool IsLoading { get; set; } = true;
+
+    /// <summary>It has started on a disk on which its <c>serve</c> fails.</summary>
+    public bool WillFailInServe { get; set; }
+
+    /// <summary>Its writes that the monitors have committed.</summary>
+    public HashSet<(string Key, string? Value)> StoredWrites { get; } = [];
+
+    public bool IsMigrating { get; set; }
+
     public bool HasStarted { get; set; }
 
     public bool HasActed { get; set; }
@@ -44,7 +55,9 @@ internal sealed class SimulatedRunner : IRunner
     public bool IsDisabledByOperator { get; set; }
 
     /// <summary>The host decides on a start before the run's hand-over, during which the record can still change.</summary>
-    public bool WasDroppedLongAgo => _world.Monitors.Dropped.TryGetValue(Code.Package, out var time) && time < _module.PreparingSince;
+    public bool WasDroppedLongAgo => _world.Upgrades.WasDroppedBefore(Code, _module.PreparingSince);
+
+    public bool Hangs { get; private set; }
 
     public int? ProcessId => null;
 
@@ -55,11 +68,28 @@ internal sealed class SimulatedRunner : IRunner
     public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters) =>
         new(RespondAsync(method, Parse(writeParameters)), static () => { }) { IsUnsent = Ended.IsCompleted };
 
-    public void Notify(string method, Action<Utf8JsonWriter> writeParameters)
+    public void Notify(string method, Action<Utf8JsonWriter> writeParameters) => _module.Notify(method, Parse(writeParameters));
+
+    /// <param name="value">Null removes the key.</param>
+    public async Task WriteAsync(string key, string? value)
     {
-        if (method == PairChanges.Store)
+        var write = (Key: StoreKey.Of(Code.Name, key), Value: value, Run: this);
+        Term.RequestedWrites.Add(write);
+        StoredWrites.Remove((write.Key, value));
+        try
         {
-            _module.UpdateStore(Parse(writeParameters).GetProperty("set"));
+            await CallHostAsync("set_store", new { key, value });
+        }
+        catch (ModuleCallException)
+        {
+            Term.RequestedWrites.Remove(write);
+            throw;
+        }
+
+        _world.History.Require(StoredWrites.Contains((write.Key, value)), "a write returns that is not stored", $"{key} of {this}");
+        if (!StoredWrites.Contains((write.Key, value)))
+        {
+            _ = Ended.ContinueWith(_ => _world.History.Require(StoredWrites.Contains((write.Key, value)), "TEMP dropped for good", $"{key} of {this}, migration due {_world.Upgrades.IsMigrationDue(Code)}"));
         }
     }
 
@@ -80,7 +110,7 @@ internal sealed class SimulatedRunner : IRunner
     public void Hang()
     {
         Term.OwnFaults.Add(Code.Name);
-        _hangs = true;
+        Hangs = true;
     }
 
     public void Kill(string reason)
@@ -88,6 +118,7 @@ internal sealed class SimulatedRunner : IRunner
         if (!_isKilled)
         {
             _isKilled = true;
+            _module.CheckKill(reason);
             _ = ExitAsync(reason);
         }
     }
@@ -138,7 +169,7 @@ internal sealed class SimulatedRunner : IRunner
             await MisbehaveAsync();
         }
 
-        await (_hangs ? Ended : Task.CompletedTask);
+        await (Hangs ? Ended : Task.CompletedTask);
         try
         {
             return Ended.IsCompleted ? new { } : await _module.HandleAsync(method, parameters);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
@@ -6,17 +7,22 @@ using MgrPlatform.Contract;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Hosting;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Storage;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Simulation;
 
 /// <summary>The cluster as one module host sees it, first as a standby and then as the active manager.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, so there is nothing to dispose.")]
 internal sealed class Term(World world, Manager manager) : IModuleBackend
 {
     public static readonly TimeSpan YieldInterval = TimeSpan.FromMinutes(10);
 
+    private const string Replaced = "this manager is no longer active";
+
     private readonly TaskCompletionSource<bool> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _ending = new();
 
     public Manager Manager => manager;
 
@@ -29,6 +35,8 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
 
     public bool IsEnding => Ended.IsCompleted;
 
+    public CancellationToken Ending => _ending.Token;
+
     public bool IsActive => world.Monitors.Active == this;
 
     public TimeSpan? ActiveSince { get; private set; }
@@ -36,8 +44,14 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
     /// <summary>The runs whose librados client is not blocklisted.</summary>
     public List<SimulatedRunner> Clients { get; } = [];
 
-    /// <summary>The module of each hang or crash that was the module's own fault.</summary>
+    /// <summary>The module of each failure whose cause is the module itself, or one that the host cannot see.</summary>
     public List<string> OwnFaults { get; } = [];
+
+    /// <summary>When each module was first reported as failed.</summary>
+    public Dictionary<string, TimeSpan> FailedSince { get; } = [];
+
+    /// <summary>The writes that runs have asked for, and that the host has not passed on yet.</summary>
+    public List<(string Key, string? Value, SimulatedRunner Run)> RequestedWrites { get; } = [];
 
     public ImmutableArray<ModuleReport> Reported { get; private set; } = [];
 
@@ -52,7 +66,7 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
 
     public KeySnapshot Store => world.Monitors.Store;
 
-    public KeySnapshot Options => KeySnapshot.Empty;
+    public KeySnapshot Options => world.Monitors.Options;
 
     public IReadOnlyCollection<DaemonState> Daemons => [];
 
@@ -62,6 +76,8 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
 
     public IPerfQueries? PerfQueries => null;
 
+    private bool WasReplaced => ActiveSince is not null && !IsActive;
+
     public void Activate()
     {
         world.History.Note($"mgr.{manager.Name} is active");
@@ -69,48 +85,59 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
         Host.StartAsync(CancellationToken.None);
     }
 
-    public void End(bool isFailover) => _ended.TrySetResult(isFailover);
+    public void End(bool isFailover)
+    {
+        _ended.TrySetResult(isFailover);
+        _ = _ending.CancelAsync();
+    }
+
+    public void NoteStatus(ModuleStatus status)
+    {
+        if (status.State == ModuleState.Failed)
+        {
+            FailedSince.TryAdd(status.Name, world.Time.Now);
+        }
+    }
 
     public Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken)
     {
-        if (world.Wanted.ContainsKey(key.Split('/')[1]))
+        var module = key.Split('/')[1];
+        var index = RequestedWrites.FindLastIndex(write => write.Key == key && write.Value == value);
+        var run = index < 0 ? null : RequestedWrites[index].Run;
+        if (run is not null)
         {
-            world.History.Acted(RunAfter('@', value));
+            RequestedWrites.RemoveAt(index);
+            world.History.Acted(run);
+        }
+        else
+        {
+            var serving = world.Runners.Find(other => other.Term == this && other.Code.Name == module && other.HasStarted);
+            world.History.Require(serving is null, "the host changes the data of a module that is serving", serving);
         }
 
-        return world.Monitors.CommitAsync(() =>
+        return CommitAsync(() =>
         {
-            if (ActiveSince is not null && !IsActive)
-            {
-                throw new ModuleCallException(-Errno.Stale, "this manager is no longer active");
-            }
-
+            world.History.Note($"    committed {key}{(world.Wanted.ContainsKey(module) ? $" = {value}" : "")}");
+            run?.StoredWrites.Add((key, value));
             world.Monitors.Set(key, value);
         }).WaitAsync(cancellationToken);
     }
 
+    public Task SetOptionAsync(string key, string? value, CancellationToken cancellationToken) =>
+        CommitAsync(() => world.Monitors.SetOption(key, value)).WaitAsync(cancellationToken);
+
     public async Task<CommandResult> SendCommandAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
-        var prefix = (string?)command["prefix"];
-        if (prefix == "osd set")
+        if ((string?)command["prefix"] == "osd set")
         {
             world.History.Count("commands of constructors");
             world.History.Acted(RunAfter('@', (string?)command["sender"]));
         }
 
-        await world.Monitors.CommitAsync(() =>
-        {
-            if (prefix == "osd blocklist")
-            {
-                Clients.Remove(RunAfter('/', (string?)command["addr"]));
-            }
-            else if (prefix == "mgr fail" && IsActive)
-            {
-                Yield();
-            }
-        }).WaitAsync(cancellationToken);
-        return CommandResult.Done;
+        var result = CommandResult.Done;
+        await world.Monitors.CommitAsync(() => result = Execute(command, input)).WaitAsync(cancellationToken);
+        return result;
     }
 
     public IDisposable Subscribe(Action<BackendEvent> handler)
@@ -130,15 +157,17 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
 
     public Document? FindDocument(string name) => world.Monitors.Documents.Find(name);
 
-    public Task<KeySnapshot> ReadStoreAsync(string prefix, CancellationToken cancellationToken) => Task.FromResult(Store);
+    public async Task<KeySnapshot> ReadStoreAsync(string prefix, CancellationToken cancellationToken)
+    {
+        await world.Monitors.CommitAsync(static () => { }).WaitAsync(cancellationToken);
+        return Store;
+    }
 
     public Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken) => Task.FromResult<uint?>(IsActive ? 1 : null);
 
     public DaemonState? FindDaemon(DaemonKey key) => null;
 
     public JsonNode? FindCephOption(string name) => null;
-
-    public Task SetOptionAsync(string key, string? value, CancellationToken cancellationToken) => throw new NotSupportedException();
 
     public void UpdateProgress(ProgressEvent progress) => throw new NotSupportedException();
 
@@ -158,6 +187,42 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
     {
     }
 
+    private Task CommitAsync(Action change) => world.Monitors.CommitAsync(() =>
+    {
+        if (WasReplaced)
+        {
+            throw new ModuleCallException(-Errno.Stale, Replaced);
+        }
+
+        change();
+    });
+
+    private CommandResult Execute(JsonObject command, ReadOnlyMemory<byte> input)
+    {
+        switch ((string)command["prefix"]!)
+        {
+            case "osd blocklist":
+                Clients.Remove(RunAfter('/', (string?)command["addr"]));
+                break;
+            case CommandDescriptions.Prefix:
+                return CommandDescriptions.Reply(Host.Commands);
+            case not ("config-key get" or "config-key ls" or "osd set") when WasReplaced:
+                return CommandResult.Failure(Errno.Stale, Replaced);
+            case "mgr fail":
+                Yield();
+                break;
+            case "mgr module enable":
+                world.Monitors.SetEnabled((string)command["module"]!, isEnabled: true);
+                break;
+            case var prefix when prefix.StartsWith("config-key", StringComparison.Ordinal):
+                return world.Monitors.RunKeyCommand(prefix, (string?)command["key"] ?? "", input);
+            default:
+                break;
+        }
+
+        return CommandResult.Done;
+    }
+
     private void Yield()
     {
         world.History.Count("yields");
@@ -166,7 +231,7 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
         world.Monitors.Fail(this);
     }
 
-    /// <summary>Every value that a simulated module sends ends with the ID of its run.</summary>
+    /// <summary>Every command of a simulated module ends with the ID of its run.</summary>
     private SimulatedRunner RunAfter(char separator, string? text) =>
         world.History.Runs[int.Parse(text!.Split(separator)[^1], CultureInfo.InvariantCulture) - 1];
 }

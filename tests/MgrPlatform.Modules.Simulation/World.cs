@@ -9,6 +9,7 @@ internal sealed class World
         IsSidecar = seed % 4 == 0;
         History = new History(this, events, trace);
         Monitors = new Monitors(this);
+        Upgrades = new Upgrades(this);
         string[] names = IsSidecar ? ["x"] : ["x", "y"];
         Managers = [.. names.Select(name => new Manager(this, name))];
     }
@@ -23,6 +24,11 @@ internal sealed class World
 
     public Monitors Monitors { get; }
 
+    public Upgrades Upgrades { get; }
+
+    /// <summary>A directory for the managers' real files. The scenario deletes it.</summary>
+    public string Scratch { get; } = Directory.CreateTempSubdirectory("module-simulation-").FullName;
+
     public Outage Storage { get; } = new();
 
     public List<Manager> Managers { get; }
@@ -30,7 +36,7 @@ internal sealed class World
     /// <summary>Every version of every module, by its number.</summary>
     public Dictionary<string, Code> Versions { get; } = [];
 
-    /// <summary>The version that each module should run.</summary>
+    /// <summary>The version that each module should run. That of a package is the one in its record.</summary>
     public SortedDictionary<string, Code> Wanted { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The runs whose process has not exited.</summary>

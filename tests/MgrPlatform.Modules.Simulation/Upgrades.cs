@@ -1,0 +1,68 @@
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Packages;
+
+namespace MgrPlatform.Modules.Simulation;
+
+/// <summary>Follows the packages' records, and checks the results of upgrades.</summary>
+internal sealed class Upgrades(World world)
+{
+    /// <summary>When each version of a package left its module's record.</summary>
+    private readonly Dictionary<string, TimeSpan> _dropped = [];
+
+    /// <summary>The modules that were disabled during their watch, which therefore could not test them.</summary>
+    private readonly HashSet<string> _untested = [];
+
+    /// <summary>The last time at which a version was published or restored, or a migration made progress.</summary>
+    public TimeSpan LastActivity { get; private set; }
+
+    public void NoteActivity() => LastActivity = world.Time.Now;
+
+    public void NoteDisabled(string module) => _untested.Add(module);
+
+    public bool WasDroppedBefore(Code code, TimeSpan? time) => _dropped.TryGetValue($"{code.Version}", out var dropped) && dropped < time;
+
+    /// <summary>The code cannot start on the stored data, however often it is tried.</summary>
+    public bool IsDefective(Code code) => code.IsBroken || (code.Migration > Migration.IsSlow && IsMigrationDue(code));
+
+    public void RecordChanged(string module, Installation? old, Installation record)
+    {
+        NoteActivity();
+        var code = world.Wanted[module] = world.Versions[record.Current.Version];
+        world.History.Note($"the record of {module} has {code.Version}{(record.Watch is null ? "" : ", watched")}");
+        foreach (var package in old?.Packages ?? [])
+        {
+            _dropped[package.Version] = world.Time.Now;
+        }
+
+        foreach (var package in record.Packages)
+        {
+            _dropped.Remove(package.Version);
+        }
+
+        if (record.Watch is not null && old?.Watch?.Id != record.Watch.Id && world.Monitors.Enabled.Contains(module))
+        {
+            _untested.Remove(module);
+        }
+
+        if (old?.Watch is not null && record.Watch is null)
+        {
+            CheckWatchResult(code, isKept: old.Current.Version == record.Current.Version);
+        }
+    }
+
+    private void CheckWatchResult(Code code, bool isKept)
+    {
+        world.History.Count(isKept ? "kept upgrades" : "undone upgrades");
+        if (isKept && !_untested.Contains(code.Name))
+        {
+            world.History.Require(!code.IsBroken, "a watched upgrade keeps code that does not load", code.Version);
+            world.History.Require(!IsMigrationDue(code), "a failed migration leaves the module down", $"{code.Name} {code.Version}");
+        }
+    }
+
+    public bool IsMigrationDue(Code code)
+    {
+        var record = StoreVersionRecord.Records.Find(world.Monitors.Store, code.Name).Value;
+        return (record?.MigratingFrom ?? record?.Version ?? 1) < code.StoreVersion;
+    }
+}
