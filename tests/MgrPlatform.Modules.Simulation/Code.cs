@@ -22,6 +22,9 @@ internal enum Traits
     MayWriteWhileLoading = 1024,
     WritesFileWhileLoading = 2048,
     WritesFileInServe = 4096,
+
+    /// <summary>It has jobs and a schedule.</summary>
+    HasWork = 8192,
 }
 
 /// <summary>How a version's migration step behaves.</summary>
@@ -60,6 +63,9 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
     /// <summary>The value of the option that is installed with this package; null if the option is reset.</summary>
     public string? Option { get; init; }
 
+    /// <summary>The names of the jobs that it declares.</summary>
+    public IReadOnlyList<string> Jobs { get; init; } = [];
+
     /// <summary>Its constructor throws at its end.</summary>
     public bool IsBroken { get; init; }
 
@@ -92,7 +98,10 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
             HasStoreVersion = hasStoreVersion,
             Migration = migrates && world.OneIn(4) ? Migration.IsSlow : Migration.Works,
             WritesWhileLoading = Has(Traits.MayWriteWhileLoading) && world.OneIn(2),
-            Option = Has(Traits.Package) && !world.OneIn(4) ? $"{version}" : null,
+            Jobs = Has(Traits.HasWork) ? world.AnyOf("old", "old new", "new").Split(' ') : [],
+
+            // A purge deletes the options of the module with jobs.
+            Option = Has(Traits.Package) && !Has(Traits.HasWork) && !world.OneIn(4) ? $"{version}" : null,
         };
     }
 

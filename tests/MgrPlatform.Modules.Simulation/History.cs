@@ -7,12 +7,17 @@ namespace MgrPlatform.Modules.Simulation;
 internal sealed partial class History(World world, SortedDictionary<string, int> events, TextWriter? trace) : ILoggerFactory
 {
     private readonly Dictionary<string, int> _acknowledged = [];
+    private readonly HashSet<double> _dueTimes = [];
 
     /// <summary>The first violation of each rule.</summary>
     public SortedDictionary<string, string> Violations { get; } = new(StringComparer.Ordinal);
 
     /// <summary>All runs, by their ID.</summary>
     public List<SimulatedRunner> Runs { get; } = [];
+
+    public JobHistory Jobs { get; } = new(world);
+
+    public TimeSpan LastScheduleRun { get; private set; }
 
     public void Note(string text) => trace?.WriteLine($"{world.Time.Now.TotalSeconds,10:0.000} {WithoutRandomParts(text)}");
 
@@ -61,6 +66,16 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
         Count("writes");
         Require(number > _acknowledged.GetValueOrDefault(run.Code.Name), "an acknowledged write is lost", run);
         _acknowledged[run.Code.Name] = number;
+    }
+
+    /// <summary>An operator has replaced the module's data with data that has this count.</summary>
+    public void Replaced(string module, int number) => _acknowledged[module] = number;
+
+    public void RanSchedule(SimulatedRunner run, double due)
+    {
+        Count("runs of schedules");
+        Require(_dueTimes.Add(due), "a schedule runs twice for one due time", run);
+        LastScheduleRun = world.Time.Now;
     }
 
     public ILogger CreateLogger(string categoryName) => new Logger(this, categoryName);

@@ -65,6 +65,8 @@ internal sealed class Manager(World world, string name) : IRuntime
             world.History.Require(!term.Host.Running.IsFaulted, "the host has an internal error", term.Host.Running.Exception);
         }
 
+        // The trial load of an upgrade belongs to its command, which ends once that run has exited.
+        await Task.WhenAny(Task.WhenAll(term.Commands), world.Time.DelayAsync(5));
         var leftover = world.Runners.Find(runner => runner.Term == term);
         world.History.Require(leftover is null, "a run outlives its host", leftover);
         term.Ports.RequireAllClosed();

@@ -13,6 +13,7 @@ internal sealed class Monitors(World world)
     /// <summary>The keys outside <c>mgr/</c>, which no manager caches.</summary>
     private readonly SortedDictionary<string, byte[]> _chunks = new(StringComparer.Ordinal);
     private Task _lastCommit = Task.CompletedTask;
+    private uint _epoch;
 
     public event Action<BackendEvent>? Changed;
 
@@ -52,6 +53,7 @@ internal sealed class Monitors(World world)
             world.Upgrades.RecordChanged(module, old, record);
         }
 
+        world.History.Jobs.Observe(key);
         Changed?.Invoke(new BackendEvent.StoreChanged([key]));
     }
 
@@ -98,13 +100,24 @@ internal sealed class Monitors(World world)
         UpdateManagerMap();
     }
 
+    /// <summary>The manager notices only later that it was replaced, so its modules run next to those of its successor.</summary>
+    public async Task FailUnnoticedAsync(Term term)
+    {
+        world.History.Count("unnoticed failovers");
+        Active = null;
+        UpdateManagerMap();
+        await world.DelayUpToAsync(world.OneIn(8) ? 45 : 6);
+        term.End(isFailover: true);
+    }
+
     public void UpdateManagerMap()
     {
-        var terms = world.Managers.Select(static manager => manager.Term).OfType<Term>().Where(static term => !term.IsEnding).ToList();
+        var terms = world.Managers.Select(static manager => manager.Term).OfType<Term>()
+            .Where(static term => !term.IsEnding && !term.WasReplaced).ToList();
         if (Active is null && terms.Count > 0 && !Outage.IsDown)
         {
             Active = terms[0];
-            Active.Activate();
+            Active.Activate(++_epoch);
         }
 
         var standbys =

@@ -7,12 +7,15 @@ namespace MgrPlatform.Modules.Simulation;
 internal sealed class Operator(World world)
 {
     private readonly Dictionary<string, int> _packageCommands = [];
+    private readonly HashSet<string> _purging = [];
 
     /// <summary>The requests that must end.</summary>
     public List<(string What, Task Reply)> Requests { get; } = [];
 
     /// <summary>The number of package commands in progress for a module.</summary>
     public int CommandsFor(string module) => _packageCommands.GetValueOrDefault(module);
+
+    public bool IsPurging(string module) => _purging.Contains(module);
 
     /// <summary>Saves a new version on all managers, or applies it as a package.</summary>
     public void Publish(Code code)
@@ -22,6 +25,7 @@ internal sealed class Operator(World world)
         world.Upgrades.NoteActivity();
         if (code.Has(Traits.Package))
         {
+            world.History.Jobs.UpgradeRequested(code);
             Track($"apply {code.Name} {code.Version}", ApplyAsync(code));
         }
         else
@@ -41,6 +45,31 @@ internal sealed class Operator(World world)
         world.Monitors.SetEnabled(module, isEnabled: false);
     }
 
+    /// <summary>An operator who is purging a module enables it only afterwards.</summary>
+    public void Enable(string module) => world.Monitors.SetEnabled(module, isEnabled: !IsPurging(module));
+
+    /// <summary>Disables the module, purges it, and enables it again.</summary>
+    public async Task PurgeAsync(string module)
+    {
+        if (world.Monitors.Outage.IsDown || !_purging.Add(module))
+        {
+            return;
+        }
+
+        var isInStep = world.Runners.Exists(static run => run.IsInStep);
+        Disable(module);
+        var reply = SendAsync(new JsonObject { ["prefix"] = "module purge", ["module"] = module, ["yes_i_really_mean_it"] = true });
+        Track($"module purge {module}", reply);
+        if ((await reply).IsSuccess)
+        {
+            world.History.Count(isInStep ? "purges during a step" : "purges between steps");
+            world.History.Jobs.PurgeSucceeded();
+        }
+
+        _purging.Remove(module);
+        await world.Monitors.CommitAsync(() => Enable(module));
+    }
+
     public Task<string?> ReloadAsync(Term term, string module)
     {
         var reply = term.Host.ReloadAsync(module, CancellationToken.None);
@@ -48,13 +77,17 @@ internal sealed class Operator(World world)
         return reply;
     }
 
-    public Task<CommandResult> CallAsync(Term term, string prefix)
+    public Task<CommandResult> CallAsync(Term term, string prefix) => CallAsync(term, new JsonObject { ["prefix"] = prefix });
+
+    public Task<CommandResult> CallAsync(Term term, JsonObject command)
     {
-        var request = new CommandRequest(new JsonObject { ["prefix"] = prefix }, default, CommandCaller.Local);
-        var reply = term.Host.ExecuteAsync(request, CancellationToken.None);
-        Track(prefix, reply);
+        var reply = term.Host.ExecuteAsync(ToRequest(command, input: null), CancellationToken.None);
+        Track(command.ToJsonString(), reply);
         return reply;
     }
+
+    private static CommandRequest ToRequest(JsonObject command, byte[]? input) =>
+        new(JsonNode.Parse(command.ToJsonString())!.AsObject(), input, CommandCaller.Local);
 
     /// <summary>Sends the commands of <c>mgrp module apply</c>.</summary>
     private async Task ApplyAsync(Code code)
@@ -89,13 +122,18 @@ internal sealed class Operator(World world)
             if (world.Monitors.Active is { IsEnding: false } term)
             {
                 world.History.Note($"sending {command.ToJsonString()}");
-                var request = new CommandRequest(JsonNode.Parse(command.ToJsonString())!.AsObject(), input, CommandCaller.Local);
-                var reply = term.Host.ExecuteAsync(request, term.Ending);
+                var reply = term.Host.ExecuteAsync(ToRequest(command, input), term.Ending);
+                term.Commands.Add(reply);
                 await Task.WhenAny(reply, term.Ended);
-                if (!term.IsEnding)
+                if (!term.IsEnding && term.IsActive)
                 {
                     var result = await reply;
                     world.History.Note($"{command.ToJsonString()} returns {result.Code}: {result.OutputText.Trim()} {result.Status}");
+                    if (result.Code == -Errno.Busy && result.Status.Contains("no code for", StringComparison.Ordinal))
+                    {
+                        world.History.Count("upgrades refused for a job");
+                    }
+
                     return result;
                 }
             }

@@ -3,7 +3,7 @@ using MgrPlatform.Modules.Lifecycle;
 namespace MgrPlatform.Modules.Simulation;
 
 /// <summary>Checks the modules while a round's obstacles remain, and again a minute after they are gone.</summary>
-internal sealed class Recovery(World world, Operator person)
+internal sealed class Recovery(World world)
 {
     /// <summary>It does not need the storage.</summary>
     public const string IndependentModule = "plain";
@@ -35,12 +35,12 @@ internal sealed class Recovery(World world, Operator person)
             await CheckModulesAsync(term, obstacles);
         }
 
-        foreach (var (what, reply) in person.Requests)
+        foreach (var (what, reply) in world.Operator.Requests)
         {
             History.Require(reply.IsCompletedSuccessfully, "a call does not end", $"{what} {reply.Exception}");
         }
 
-        person.Requests.Clear();
+        world.Operator.Requests.Clear();
     }
 
     /// <summary>The storage blocks while health shows nothing. To the host, that is a constructor that hangs by its own fault.</summary>
@@ -92,7 +92,7 @@ internal sealed class Recovery(World world, Operator person)
         world.Monitors.Outage.Begin();
         _ = writer.WriteAsync("note", $"0@{writer.Id}");
         await world.Time.AdvanceAsync(1);
-        person.Publish(world.Wanted[module].Next(world));
+        world.Operator.Publish(world.Wanted[module].Next(world));
         await world.Time.AdvanceAsync(SettleSeconds);
         History.Require(FindStarted(module) is not null, "a reload stops a module for the rest of a monitor outage", module);
         if (world.OneIn(2))
@@ -119,9 +119,9 @@ internal sealed class Recovery(World world, Operator person)
     {
         foreach (var code in world.Wanted.Values.Where(world.Upgrades.IsDefective).ToList())
         {
-            if (person.CommandsFor(code.Name) == 0 && world.Monitors.FindInstallation(code.Name)?.Watch is null)
+            if (world.Operator.CommandsFor(code.Name) == 0 && world.Monitors.FindInstallation(code.Name)?.Watch is null)
             {
-                person.Publish(code.Next(world));
+                world.Operator.Publish(code.Next(world));
             }
         }
     }
@@ -184,7 +184,7 @@ internal sealed class Recovery(World world, Operator person)
     {
         if (term.Manager.Disk is { WriteError: 0, Missing.Count: 0 } && world.Monitors.Enabled.Contains(IndependentModule))
         {
-            var reload = person.ReloadAsync(term, IndependentModule);
+            var reload = world.Operator.ReloadAsync(term, IndependentModule);
             await world.Time.AdvanceAsync(3);
             History.Require(reload.IsCompleted, "a waiting load delays another module", IndependentModule);
         }
@@ -214,7 +214,7 @@ internal sealed class Recovery(World world, Operator person)
 
     private async Task CheckModulesAsync(Term term, string obstacles)
     {
-        var calls = world.Monitors.Enabled.Select(module => (module, person.CallAsync(term, $"{module} add"))).ToList();
+        var calls = world.Monitors.Enabled.Select(module => (module, world.Operator.CallAsync(term, $"{module} add"))).ToList();
         await world.Time.AdvanceAsync(1);
         foreach (var (module, call) in calls)
         {

@@ -20,9 +20,8 @@ internal sealed class Scenario(World world)
             "versioned",
             Traits.Package | Traits.MigratesStore | Traits.ChangesStandbyMode | Traits.SavesInShutdown | Traits.MayWriteWhileLoading),
         new("volumes", Traits.PartOfCeph | Traits.WaitsForStorage | Traits.WritesFileWhileLoading),
+        new(JobOperator.Module, Traits.Package | Traits.HasWork | Traits.SavesInShutdown | Traits.ChangesStandbyMode),
     ];
-
-    private readonly Operator _operator = new(world);
 
     private enum Kind
     {
@@ -35,6 +34,8 @@ internal sealed class Scenario(World world)
         Crash,
         Hang,
         Failover,
+        UnnoticedFailover,
+        CrashAfterJobWrite,
         Restart,
         LoseFiles,
         BreakDisk,
@@ -46,7 +47,7 @@ internal sealed class Scenario(World world)
     {
         foreach (var code in Modules.Where(static code => !code.Has(Traits.Package)))
         {
-            _operator.Publish(code.Next(world));
+            world.Operator.Publish(code.Next(world));
             world.Monitors.SetEnabled(code.Name, isEnabled: true);
         }
 
@@ -58,12 +59,12 @@ internal sealed class Scenario(World world)
         {
             if (status is { Name: Recovery.IndependentModule, State: Lifecycle.ModuleState.Running, Runs: 1 } && world.IsSidecar)
             {
-                _ = _operator.CallAsync(first, $"{status.Name} peek");
+                _ = world.Operator.CallAsync(first, $"{status.Name} peek");
             }
         };
         foreach (var code in Modules.Where(static code => code.Has(Traits.Package)))
         {
-            _operator.Publish(code.Next(world));
+            world.Operator.Publish(code.Next(world));
         }
 
         for (var second = 0; second < 60 && world.Wanted.Count < Modules.Length; second++)
@@ -74,20 +75,21 @@ internal sealed class Scenario(World world)
         for (var round = 0; round < Rounds; round++)
         {
             await RunRoundAsync();
-            await new Recovery(world, _operator).CheckAsync();
+            await new Recovery(world).CheckAsync();
         }
 
         if (world.OneIn(4))
         {
-            await new Recovery(world, _operator).CheckUnexplainedHangAsync("sender");
+            await new Recovery(world).CheckUnexplainedHangAsync("sender");
         }
 
         if (world.OneIn(2))
         {
-            await new Recovery(world, _operator).CheckBadDiskAsync("marking");
+            await new Recovery(world).CheckBadDiskAsync("marking");
         }
 
-        await new Recovery(world, _operator).CheckPendingWriteAsync(Recovery.IndependentModule);
+        await world.JobOperator.CheckCompletionAsync();
+        await new Recovery(world).CheckPendingWriteAsync(Recovery.IndependentModule);
         foreach (var manager in world.Managers)
         {
             manager.IsFinished = true;
@@ -129,13 +131,19 @@ internal sealed class Scenario(World world)
         }
 
         world.RunsMisbehave = false;
+        world.CrashesAfterJobWrite = false;
     }
 
     private void Call(Code code)
     {
         if (world.Monitors.Active is { IsEnding: false } term && world.OneIn(2))
         {
-            _ = _operator.CallAsync(term, $"{code.Name} {world.AnyOf("add", "add", "peek")}");
+            _ = world.Operator.CallAsync(term, $"{code.Name} {world.AnyOf("add", "add", "peek")}");
+        }
+
+        if (world.Monitors.Active is { IsEnding: false } active && world.OneIn(3))
+        {
+            world.JobOperator.Act(active);
         }
     }
 
@@ -143,33 +151,39 @@ internal sealed class Scenario(World world)
     {
         var monitors = world.Monitors;
         var hasQuorum = !monitors.Outage.IsDown;
-        var mayChange = !code.Has(Traits.PartOfCeph) && _operator.CommandsFor(code.Name) < MaxPackageCommands;
+        var mayChange = !code.Has(Traits.PartOfCeph) && world.Operator.CommandsFor(code.Name) < MaxPackageCommands;
         switch (kind)
         {
             case Kind.Publish when mayChange:
-                _operator.Publish(code.Next(world));
+                world.Operator.Publish(code.Next(world));
                 return true;
             case Kind.PublishDefective when mayChange:
-                _operator.Publish(code.NextDefective(world));
+                world.Operator.Publish(code.NextDefective(world));
                 return true;
             case Kind.RollBack when mayChange && code.Has(Traits.Package):
-                _operator.RollBack(code.Name);
+                world.Operator.RollBack(code.Name);
                 return true;
             case Kind.InterruptUpgrade when mayChange && monitors.Enabled.Contains(code.Name):
-                _operator.Publish(code.Next(world));
+                world.Operator.Publish(code.Next(world));
                 _ = InterruptAsync(code.Name, world.Versions.Count);
                 return true;
             case Kind.Reload when monitors.Active is { IsEnding: false } term:
-                _ = _operator.ReloadAsync(term, code.Name);
+                _ = world.Operator.ReloadAsync(term, code.Name);
                 return true;
             case Kind.Toggle when hasQuorum && monitors.Enabled.Contains(code.Name):
-                _operator.Disable(code.Name);
+                world.Operator.Disable(code.Name);
                 return true;
             case Kind.Toggle when hasQuorum:
-                monitors.SetEnabled(code.Name, isEnabled: true);
+                world.Operator.Enable(code.Name);
                 return true;
             case Kind.Failover when hasQuorum && !world.IsSidecar && monitors.Active is { } term:
                 monitors.Fail(term);
+                return true;
+            case Kind.UnnoticedFailover when hasQuorum && !world.IsSidecar && monitors.Active is { } term:
+                _ = monitors.FailUnnoticedAsync(term);
+                return true;
+            case Kind.CrashAfterJobWrite when !world.CrashesAfterJobWrite:
+                world.CrashesAfterJobWrite = true;
                 return true;
             case Kind.Restart when manager.Term is { IsEnding: false } term:
                 term.End(isFailover: false);
@@ -190,9 +204,9 @@ internal sealed class Scenario(World world)
         await world.DelayUpToAsync(world.AnyOf(0.3, 1, 10));
         if (world.RunsMisbehave && !world.Monitors.Outage.IsDown)
         {
-            _operator.Disable(module);
+            world.Operator.Disable(module);
             await world.DelayUpToAsync(2);
-            await world.Monitors.CommitAsync(() => world.Monitors.SetEnabled(module, isEnabled: true));
+            await world.Monitors.CommitAsync(() => world.Operator.Enable(module));
         }
 
         bool IsLoaded(SimulatedRunner run) => run.Code.Version == version && run is { IsLoading: false, Start.Run: > 0 };

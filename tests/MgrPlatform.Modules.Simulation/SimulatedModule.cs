@@ -17,6 +17,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
 
     private readonly Dictionary<string, string> _store = [];
     private readonly Dictionary<string, string> _options = [];
+    private readonly SimulatedWork _work = new(world, run);
     private string? _optionAtLoad;
     private TimeSpan? _lastMigrationWrite;
     private bool _servesStandby;
@@ -72,6 +73,15 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                     other => other.Id < run.Id && other.Code.Name == Code.Name && (world.IsSidecar || other.Term == run.Term));
                 world.History.Require(hasPredecessor, "a first run gets a command before 'start'", run);
                 break;
+            case "schedule" or "job":
+                world.History.Require(run.HasStarted, "a run gets background work before 'start'", run);
+                world.History.Acted(run);
+                if (method == "schedule")
+                {
+                    world.History.RanSchedule(run, parameters.GetProperty("due").GetDouble());
+                }
+
+                break;
             case "migrate_store":
                 CheckOptions();
                 break;
@@ -113,10 +123,19 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             case "start":
                 await StartAsync();
                 break;
+            case "job":
+                run.IsInStep = true;
+                var step = await _work.RunStepAsync(parameters);
+                run.IsInStep = false;
+                return step;
+            case "command" when parameters.GetProperty("cmd").TryGetProperty("job", out _):
+                await _work.StartJobAsync(parameters.GetProperty("cmd"));
+                return new { retval = 0, stdout = "", stderr = "" };
+            case "schedule":
+                await CountAsync();
+                break;
             case "command":
-                var number = ++_count;
-                await WriteAsync($"count.{Layout}", number);
-                world.History.Acknowledged(run, number);
+                await CountAsync();
                 return new { retval = 0, stdout = $"{Code.Version}", stderr = "" };
             case "shutdown":
                 await (Code.Has(Traits.SavesInShutdown) && !_servesStandby ? WriteAsync($"count.{Layout}", _count) : Task.CompletedTask);
@@ -163,7 +182,10 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
         {
             new { cmd = $"{Code.Name} add", desc = "", perm = "rw" },
             new { cmd = $"{Code.Name} peek", desc = "", perm = "r" },
+            new { cmd = $"{Code.Name} start name=job,type=CephString name=key,type=CephString", desc = "", perm = "rw" },
         },
+        jobs = Code.Jobs.Select(static name => new { name }),
+        schedules = Code.Has(Traits.HasWork) ? new[] { new { name = "count", every = $"{SimulatedWork.ScheduleSeconds}s" } } : [],
         options = new[] { new { name = Code.OptionName, type = "int" } },
         exports_state = Code.Has(Traits.HandsOverState),
         imports_state = Code.Has(Traits.HandsOverState),
@@ -214,6 +236,13 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
         }
 
         _count = Read($"count.{Layout}") ?? 0;
+    }
+
+    private async Task CountAsync()
+    {
+        var number = ++_count;
+        await WriteAsync($"count.{Layout}", number);
+        world.History.Acknowledged(run, number);
     }
 
     private async Task StartAsync()

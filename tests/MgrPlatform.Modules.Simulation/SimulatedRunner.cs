@@ -48,6 +48,8 @@ internal sealed class SimulatedRunner : IRunner
 
     public bool IsMigrating { get; set; }
 
+    public bool IsInStep { get; set; }
+
     public bool HasStarted { get; set; }
 
     public bool HasActed { get; set; }

@@ -1,12 +1,14 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Hosting;
+using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Storage;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
@@ -23,6 +25,7 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
 
     private readonly TaskCompletionSource<bool> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _ending = new();
+    private uint _epoch;
 
     public Manager Manager => manager;
 
@@ -53,6 +56,9 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
     /// <summary>The writes that runs have asked for, and that the host has not passed on yet.</summary>
     public List<(string Key, string? Value, SimulatedRunner Run)> RequestedWrites { get; } = [];
 
+    /// <summary>The operators' commands, which are cancelled at the end of the term.</summary>
+    public List<Task> Commands { get; } = [];
+
     public ImmutableArray<ModuleReport> Reported { get; private set; } = [];
 
     public ImmutableSortedDictionary<string, HealthCheck> Checks { get; private set; } =
@@ -76,10 +82,11 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
 
     public IPerfQueries? PerfQueries => null;
 
-    private bool WasReplaced => ActiveSince is not null && !IsActive;
+    public bool WasReplaced => ActiveSince is not null && !IsActive;
 
-    public void Activate()
+    public void Activate(uint epoch)
     {
+        _epoch = epoch;
         world.History.Note($"mgr.{manager.Name} is active");
         ActiveSince = world.Time.Now;
         Host.StartAsync(CancellationToken.None);
@@ -120,6 +127,17 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
             world.History.Note($"    committed {key}{(world.Wanted.ContainsKey(module) ? $" = {value}" : "")}");
             run?.StoredWrites.Add((key, value));
             world.Monitors.Set(key, value);
+            if (run is null && world.Operator.IsPurging(module))
+            {
+                world.History.Replaced(module, 0);
+            }
+
+            if (world.CrashesAfterJobWrite && key.StartsWith(JobStore.Prefix, StringComparison.Ordinal))
+            {
+                world.CrashesAfterJobWrite = false;
+                world.History.Count("crashes after a job's write");
+                world.Monitors.Fail(this);
+            }
         }).WaitAsync(cancellationToken);
     }
 
@@ -131,8 +149,9 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
     {
         if ((string?)command["prefix"] == "osd set")
         {
-            world.History.Count("commands of constructors");
-            world.History.Acted(RunAfter('@', (string?)command["sender"]));
+            var run = RunAfter('@', (string?)command["sender"]);
+            world.History.Count(run.IsLoading ? "commands of constructors" : "commands of jobs");
+            world.History.Acted(run);
         }
 
         var result = CommandResult.Done;
@@ -163,17 +182,25 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
         return Store;
     }
 
-    public Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken) => Task.FromResult<uint?>(IsActive ? 1 : null);
+    public async Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken)
+    {
+        await world.Monitors.CommitAsync(static () => { }).WaitAsync(cancellationToken);
+        return IsActive ? _epoch : null;
+    }
 
     public DaemonState? FindDaemon(DaemonKey key) => null;
 
     public JsonNode? FindCephOption(string name) => null;
 
-    public void UpdateProgress(ProgressEvent progress) => throw new NotSupportedException();
-
-    public void CompleteProgress(string id) => throw new NotSupportedException();
-
     public void WriteClusterLog(ClusterLogEntry entry) => world.History.Note($"    {entry}");
+
+    public void UpdateProgress(ProgressEvent progress)
+    {
+    }
+
+    public void CompleteProgress(string id)
+    {
+    }
 
     public void ClearProgress(string owner)
     {
@@ -203,6 +230,9 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
         {
             case "osd blocklist":
                 Clients.Remove(RunAfter('/', (string?)command["addr"]));
+                break;
+            case "osd set" when command["step"] is { } step:
+                world.History.Jobs.ChangedCluster(JobState.Parse(JsonElement.Parse(step.ToJsonString())), (bool)command["cleanup"]!);
                 break;
             case CommandDescriptions.Prefix:
                 return CommandDescriptions.Reply(Host.Commands);

@@ -29,6 +29,7 @@ internal sealed class Upgrades(World world)
         NoteActivity();
         var code = world.Wanted[module] = world.Versions[record.Current.Version];
         world.History.Note($"the record of {module} has {code.Version}{(record.Watch is null ? "" : ", watched")}");
+        world.History.Jobs.Upgraded(code);
         foreach (var package in old?.Packages ?? [])
         {
             _dropped[package.Version] = world.Time.Now;

@@ -10,6 +10,8 @@ internal sealed class World
         History = new History(this, events, trace);
         Monitors = new Monitors(this);
         Upgrades = new Upgrades(this);
+        Operator = new Operator(this);
+        JobOperator = new JobOperator(this);
         string[] names = IsSidecar ? ["x"] : ["x", "y"];
         Managers = [.. names.Select(name => new Manager(this, name))];
     }
@@ -25,6 +27,10 @@ internal sealed class World
     public Monitors Monitors { get; }
 
     public Upgrades Upgrades { get; }
+
+    public Operator Operator { get; }
+
+    public JobOperator JobOperator { get; }
 
     /// <summary>A directory for the managers' real files. The scenario deletes it.</summary>
     public string Scratch { get; } = Directory.CreateTempSubdirectory("module-simulation-").FullName;
@@ -44,6 +50,9 @@ internal sealed class World
 
     /// <summary>While this is set, any call into a run may be slow, hang or crash the run.</summary>
     public bool RunsMisbehave { get; set; }
+
+    /// <summary>The active manager crashes after its next write of a job's record.</summary>
+    public bool CrashesAfterJobWrite { get; set; }
 
     public bool OneIn(int count) => Random.Next(count) == 0;
 

@@ -9,7 +9,7 @@ namespace MgrPlatform.Manager.Tests.Simulation;
 /// <summary>Drives a <see cref="MonitorClientMachine"/> over simulated links, in place of <see cref="MonitorClient"/>.</summary>
 internal sealed class SimulatedClient
 {
-    private readonly HostSimulation _world;
+    private readonly TermSimulation _world;
     private readonly EntityName _name;
     private readonly Action<MonitorEvent> _listener;
     private readonly MonitorClientMachine _machine;
@@ -19,7 +19,7 @@ internal sealed class SimulatedClient
     private ulong _nextGid;
     private ulong _lastId;
 
-    public SimulatedClient(HostSimulation world, string name, ulong gid, Action<MonitorEvent> listener)
+    public SimulatedClient(TermSimulation world, string name, ulong gid, Action<MonitorEvent> listener)
     {
         (_world, _name, _gid, _listener) = (world, new EntityName(EntityType.Manager, name), gid, listener);
         var options = new MonitorClientOptions

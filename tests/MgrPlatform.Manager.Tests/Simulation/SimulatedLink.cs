@@ -9,7 +9,7 @@ namespace MgrPlatform.Manager.Tests.Simulation;
 /// A connection to a monitor, with random delays. Messages keep their order, except that the acknowledgment of a write can overtake
 /// echoes or fall behind them.
 /// </summary>
-internal sealed class SimulatedLink(HostSimulation world, int number, TestClient session)
+internal sealed class SimulatedLink(TermSimulation world, int number, TestClient session)
 {
     private readonly Queue<(TimeSpan Due, MonitorClientEffect.Send Send)> _toMonitor = [];
     private readonly PriorityQueue<MonitorClientInput.Received, (TimeSpan Due, long Order)> _toManager = new();

@@ -16,13 +16,13 @@ internal sealed class SimulatedManager
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
 
-    private readonly HostSimulation _world;
+    private readonly TermSimulation _world;
     private readonly RoleMachine _role;
     private readonly ulong _firstGid;
     private MgrMap _map = new();
     private int _commandVersion;
 
-    public SimulatedManager(HostSimulation world, string name, ulong gid)
+    public SimulatedManager(TermSimulation world, string name, ulong gid)
     {
         (_world, Name, Gid) = (world, name, gid);
         _firstGid = gid;
@@ -47,9 +47,6 @@ internal sealed class SimulatedManager
     public SimulatedTerm Term { get; private set; }
 
     public TimeSpan PausedUntil { get; set; }
-
-    /// <summary>The simulation replaces the process after its current step.</summary>
-    public bool HasCrashed { get; set; }
 
     /// <summary>The module's only command, which differs on each manager and after each change.</summary>
     public MonCommand Command => RoleScene.Command($"module {Name}{_firstGid} v{_commandVersion}");

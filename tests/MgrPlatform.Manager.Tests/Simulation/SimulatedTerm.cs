@@ -4,7 +4,6 @@ using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Schedules;
 using MgrPlatform.Modules.Storage;
 using MgrPlatform.Wire.Maps.Mgr;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
@@ -12,25 +11,24 @@ using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 namespace MgrPlatform.Manager.Tests.Simulation;
 
 /// <summary>
-/// One term, with the real fence, store cache and schedule machine. Its module increments two counters, overwrites a shared key from
-/// two workers and from its shutdown hook, and has a schedule that increments a third counter. A second module has jobs.
+/// One term, with the real fence and store cache. Its module increments two counters, and overwrites a shared key from two workers and
+/// from its shutdown hook.
 /// </summary>
-internal sealed class SimulatedTerm : ICommandSender, IClusterStore
+internal sealed class SimulatedTerm : ICommandSender
 {
     private const string Subscription = "kv:mgr/";
 
-    private readonly HostSimulation _world;
+    private readonly TermSimulation _world;
     private readonly SimulatedManager _manager;
     private readonly TermFence _fence;
     private readonly MonitorKeyStore _keys;
     private readonly Dictionary<string, int> _newestSeen = [];
     private MgrMap _activation = new();
-    private Task _schedule = Task.CompletedTask;
     private bool _hasStarted;
     private bool _isStopping;
     private bool _hasStopped;
 
-    public SimulatedTerm(HostSimulation world, SimulatedManager manager)
+    public SimulatedTerm(TermSimulation world, SimulatedManager manager)
     {
         (_world, _manager) = (world, manager);
         _fence = new TermFence(_ => manager.ReadMapAsync(), static () => MonitorKind.MgrpWithFencing, world.Time);
@@ -39,9 +37,6 @@ internal sealed class SimulatedTerm : ICommandSender, IClusterStore
     }
 
     public KeySnapshot Store => _keys.Store.Current;
-
-    /// <summary>A run of a schedule or a step of a job can start.</summary>
-    public bool IsReady => IsWorking && !_isStopping;
 
     private bool IsWorking => !_hasStopped && !_world.IsWindingDown;
 
@@ -64,14 +59,10 @@ internal sealed class SimulatedTerm : ICommandSender, IClusterStore
 
         _hasStarted = true;
         _world.History.Started(activation.Epoch);
-        Repeat(() => IncrementAsync(HostHistory.FirstCounter));
-        Repeat(() => IncrementAsync(HostHistory.SecondCounter));
+        Repeat(() => IncrementAsync(TermHistory.FirstCounter));
+        Repeat(() => IncrementAsync(TermHistory.SecondCounter));
         Repeat(OverwriteAsync);
         Repeat(OverwriteAsync);
-        var jobs = new SimulatedJobs(_world, _manager, this);
-        Repeat(jobs.TickAsync);
-        Repeat(new SimulatedOperator(_world, jobs).ActAsync);
-        _manager.Thread.Start(() => _schedule = RunScheduleAsync());
         return true;
     }
 
@@ -80,7 +71,6 @@ internal sealed class SimulatedTerm : ICommandSender, IClusterStore
         _isStopping = true;
         _fence.End();
         await ShutDownModuleAsync();
-        await _schedule;
         _hasStopped = true;
         _manager.Client.Post(new MonitorClientInput.SubscriptionDropped(Subscription));
     }
@@ -90,14 +80,6 @@ internal sealed class SimulatedTerm : ICommandSender, IClusterStore
         _fence.SendAsync(target, command, Timeout.InfiniteTimeSpan, (text, _) => TransmitAsync(text), cancellationToken);
 
     public void Log(ClusterLogEntry entry) => throw new NotSupportedException();
-
-    public Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken) =>
-        _keys.Store.SetAsync(key, value, cancellationToken);
-
-    public Task<KeySnapshot> ReadStoreAsync(string prefix, CancellationToken cancellationToken) =>
-        _keys.ReadAsync(prefix, cancellationToken);
-
-    public Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken) => _fence.ConfirmActiveAsync(cancellationToken);
 
     private async Task<CommandResult> TransmitAsync(string text)
     {
@@ -127,58 +109,19 @@ internal sealed class SimulatedTerm : ICommandSender, IClusterStore
 
     private Task IncrementAsync(string key) => WriteAsync(key, StoredValue.Parse(Store.GetValueOrDefault(key)).Number + 1);
 
-    private Task OverwriteAsync() => WriteAsync(HostHistory.SharedKey, _world.History.NextNumber());
+    private Task OverwriteAsync() => WriteAsync(TermHistory.SharedKey, _world.History.NextNumber());
 
     private async Task WriteAsync(string key, int number)
     {
         var value = new StoredValue(_activation.Epoch, number);
         try
         {
-            await SetStoreAsync(key, value.ToString(), CancellationToken.None);
+            await _keys.Store.SetAsync(key, value.ToString(), CancellationToken.None);
             _world.History.Acknowledged(key, value);
         }
         catch (ModuleCallException error) when (error.Errno == -Errno.Stale)
         {
             _world.History.Refused(ManagerTerm.Of(_activation));
-        }
-    }
-
-    private async Task RunScheduleAsync()
-    {
-        var machine = new ScheduleMachine();
-        var store = new ScheduleStore(this, "module", "job");
-        ScheduleInput input = new ScheduleInput.Tick();
-        while (!_isStopping || !machine.IsSettled)
-        {
-            List<ScheduleEffect> effects = [];
-            machine.Step(input, new ScheduleSettings(IntervalTiming.FromSeconds(3), IsReady), _world.Time.GetUtcNow(), effects);
-            try
-            {
-                input = await ExecuteAsync(store, effects.SingleOrDefault());
-            }
-            catch (CommandException error) when (error.Errno == Errno.Stale)
-            {
-                input = new ScheduleInput.StoreFailed(error.Message);
-            }
-        }
-    }
-
-    private async Task<ScheduleInput> ExecuteAsync(ScheduleStore store, ScheduleEffect? effect)
-    {
-        switch (effect)
-        {
-            case ScheduleEffect.Load:
-                return new ScheduleInput.Loaded(await store.LoadAsync(CancellationToken.None));
-            case ScheduleEffect.Save save:
-                return new ScheduleInput.Saved(IsReplaced: !await store.SaveAsync(save.Record, CancellationToken.None));
-            case ScheduleEffect.Start start:
-                _world.History.Ran(start.Due);
-                await _world.DelayAsync(1);
-                await IncrementAsync(HostHistory.ScheduleCounter);
-                return new ScheduleInput.Finished("");
-            default:
-                await _world.DelayAsync(0.5);
-                return new ScheduleInput.Tick();
         }
     }
 }

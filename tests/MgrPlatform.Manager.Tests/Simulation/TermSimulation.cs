@@ -9,9 +9,9 @@ namespace MgrPlatform.Manager.Tests.Simulation;
 
 /// <summary>
 /// Two managers and real monitor cores (three for an even seed, otherwise one) under random faults. Everything runs on one thread and a
-/// simulated clock, so a seed always gives the same history.
+/// simulated clock, so a seed always gives the same history. It tests the layer below the module host, which has its own simulation.
 /// </summary>
-internal sealed class HostSimulation
+internal sealed class TermSimulation
 {
     private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromSeconds(90);
@@ -19,13 +19,12 @@ internal sealed class HostSimulation
     private readonly List<SimulatedLink> _links = [];
     private readonly SimulatedManager[] _managers;
     private ulong _lastGid = 100_000;
-    private bool _crashesAfterWrite;
 
-    public HostSimulation(int seed)
+    public TermSimulation(int seed)
     {
         Random = new Random(seed);
         Cluster = new TestCluster(seed % 2 == 0 ? 3 : 1).Start();
-        History = new HostHistory(seed, Cluster);
+        History = new TermHistory(seed, Cluster);
         Cluster.OnStep = OnMonitorStep;
         _managers = [new SimulatedManager(this, "x", ++_lastGid), new SimulatedManager(this, "y", ++_lastGid)];
     }
@@ -38,7 +37,6 @@ internal sealed class HostSimulation
         Disconnect,
         CommandChange,
         ManagerCrash,
-        CrashAfterJobWrite,
         MonitorCrash,
         Outage,
     }
@@ -50,7 +48,7 @@ internal sealed class HostSimulation
 
     public TestCluster Cluster { get; }
 
-    public HostHistory History { get; }
+    public TermHistory History { get; }
 
     public ManualTimeProvider Time { get; } = new();
 
@@ -58,9 +56,6 @@ internal sealed class HostSimulation
 
     /// <summary>Modules start no more work, so that the copies of the store can be compared.</summary>
     public bool IsWindingDown { get; private set; }
-
-    /// <summary>Operators start no more jobs, and let the existing ones run.</summary>
-    public bool AreJobsFinishing { get; private set; }
 
     private SimulatedManager? Active => Array.Find(_managers, manager => manager.Gid == History.Map.ActiveGid);
 
@@ -70,11 +65,8 @@ internal sealed class HostSimulation
 
     public Task DelayAsync(double maxSeconds) => Task.Delay(StepTime + UpTo(maxSeconds), Time, CancellationToken.None);
 
-    /// <summary>Whether a manager crashes now, after a write of its jobs or of a purge and before the next one.</summary>
-    public bool TakeCrashAfterWrite() => Interlocked.Exchange(ref _crashesAfterWrite, false);
-
     /// <summary>Each round has three overlapping faults, from which the cluster must recover by itself.</summary>
-    public HostHistory Run(int rounds)
+    public TermHistory Run(int rounds)
     {
         Until(IsTablePublished, "no manager became available");
         for (var round = 0; round < rounds; round++)
@@ -90,11 +82,6 @@ internal sealed class HostSimulation
             Until(IsTablePublished, "the command table did not converge");
         }
 
-        var runs = History.Runs;
-        Until(() => History.Runs > runs, "the schedule did not resume");
-        AreJobsFinishing = true;
-        _crashesAfterWrite = false;
-        Until(() => History.Jobs.AreAllFinished, "the jobs did not finish");
         IsWindingDown = true;
         Pass(TimeSpan.FromSeconds(10));
         Until(() => _managers.All(manager => History.IsCurrent(manager.Term.Store)), "the caches did not converge");
@@ -143,9 +130,6 @@ internal sealed class HostSimulation
                 break;
             case Fault.ManagerCrash:
                 Restart(manager);
-                break;
-            case Fault.CrashAfterJobWrite:
-                _crashesAfterWrite = true;
                 break;
             case Fault.MonitorCrash:
                 RestartMonitors([Cluster.Monitors.Keys.ElementAt(Random.Next(Cluster.Monitors.Count))], UpTo(3));
@@ -202,7 +186,6 @@ internal sealed class HostSimulation
             Cluster.Pass(StepTime);
             Time.Advance(StepTime);
             Array.ForEach(_managers, static manager => manager.Step());
-            Array.ForEach(Array.FindAll(_managers, static manager => manager.HasCrashed), Restart);
         }
     }
 }

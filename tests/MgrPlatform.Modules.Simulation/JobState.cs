@@ -2,14 +2,14 @@ using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Modules.Jobs;
 
-namespace MgrPlatform.Manager.Tests.Simulation;
+namespace MgrPlatform.Modules.Simulation;
 
 /// <summary>The state of a simulated job.</summary>
 /// <param name="Serial">Differs for each start in a simulation. It is also the job's title, which no step changes.</param>
 /// <param name="Count">The steps that the job believes it has made.</param>
 internal readonly record struct JobState(int Serial, int Count)
 {
-    public static JobState Of(JobRecord job) => new(job.State!.Value[0].GetInt32(), job.State.Value[1].GetInt32());
+    public static JobState Parse(JsonElement state) => new(state[0].GetInt32(), state[1].GetInt32());
 
     public static int SerialOf(JobRecord job) => int.Parse(job.Title, CultureInfo.InvariantCulture);
 

@@ -9,22 +9,19 @@ using MgrPlatform.Wire.Maps.Mgr;
 namespace MgrPlatform.Manager.Tests.Simulation;
 
 /// <summary>Compares what modules see with what the monitors commit, and fails at the first violation.</summary>
-internal sealed class HostHistory(int seed, TestCluster cluster)
+internal sealed class TermHistory(int seed, TestCluster cluster)
 {
     public const string FirstCounter = "mgr/module/first";
     public const string SecondCounter = "mgr/module/second";
-    public const string ScheduleCounter = "mgr/module/runs";
     public const string SharedKey = "mgr/module/shared";
 
     private readonly Dictionary<string, List<StoredValue>> _commits = new()
     {
         [FirstCounter] = [default],
         [SecondCounter] = [default],
-        [ScheduleCounter] = [default],
         [SharedKey] = [default],
     };
 
-    private readonly HashSet<DateTimeOffset> _runs = [];
     private ulong _version;
     private uint _newestTerm;
     private int _lastNumber;
@@ -34,13 +31,9 @@ internal sealed class HostHistory(int seed, TestCluster cluster)
     /// <summary>The newest map that any monitor has committed.</summary>
     public MgrMap Map { get; private set; } = new();
 
-    public JobHistory Jobs => field ??= new JobHistory(this);
-
     public int Acknowledgments { get; private set; }
 
     public int Refusals { get; private set; }
-
-    public int Runs => _runs.Count;
 
     public int NextNumber() => ++_lastNumber;
 
@@ -77,8 +70,6 @@ internal sealed class HostHistory(int seed, TestCluster cluster)
                 values.Add(value);
             }
         }
-
-        Jobs.Observe(keys);
     }
 
     public void Started(uint term)
@@ -98,8 +89,6 @@ internal sealed class HostHistory(int seed, TestCluster cluster)
         Refusals++;
         Check(term != ManagerTerm.Of(Map), "a write of the current term was refused");
     }
-
-    public void Ran(DateTimeOffset due) => Check(_runs.Add(due), $"the schedule ran twice for {due:O}");
 
     /// <param name="newestSeen">For each key, the index of the latest commit that this cache has had.</param>
     public void CheckCache(KeySnapshot cache, Dictionary<string, int> newestSeen)

@@ -3,27 +3,27 @@ using Xunit.Sdk;
 
 namespace MgrPlatform.Manager.Tests.Simulation;
 
-public sealed class HostSimulationTests
+public sealed class TermSimulationTests
 {
     private const int Rounds = 10;
 
     [Fact]
     [Trait("tier", "slow")]
-    public void No_write_or_job_is_lost_no_ended_term_has_an_effect_and_the_command_table_converges() => RunSeeds(6);
+    public void No_write_is_lost_no_ended_term_has_an_effect_and_the_command_table_converges() => RunSeeds(6);
 
     [Fact]
     [Trait("matrix", "full")]
-    public void The_host_invariants_hold_for_many_seeds() => RunSeeds(200);
+    public void The_invariants_of_terms_hold_for_many_seeds() => RunSeeds(200);
 
     [Fact]
     [Trait("tier", "slow")]
     public void A_seed_always_gives_the_same_history() =>
-        Assert.Equal(new HostSimulation(3).Run(Rounds).Trace, new HostSimulation(3).Run(Rounds).Trace);
+        Assert.Equal(new TermSimulation(3).Run(Rounds).Trace, new TermSimulation(3).Run(Rounds).Trace);
 
     [Fact]
     public void The_simulation_detects_monitors_that_do_not_fence()
     {
-        var failure = Assert.Throws<FailException>(static () => new HostSimulation(1) { OmitsTerms = true }.Run(10 * Rounds));
+        var failure = Assert.Throws<FailException>(static () => new TermSimulation(1) { OmitsTerms = true }.Run(10 * Rounds));
 
         Assert.Contains("an ended term wrote", failure.Message, StringComparison.Ordinal);
     }
@@ -31,15 +31,11 @@ public sealed class HostSimulationTests
     private static void RunSeeds(int count)
     {
         var refusals = 0;
-        HashSet<JobEvent> seen = [];
         foreach (var seed in Enumerable.Range(TestSeed.Choose(), count))
         {
-            var history = new HostSimulation(seed).Run(Rounds);
-            refusals += history.Refusals;
-            seen.UnionWith(history.Jobs.Seen);
+            refusals += new TermSimulation(seed).Run(Rounds).Refusals;
         }
 
         Assert.True(refusals > 0, "no ended term tried to write");
-        Assert.Empty(Enum.GetValues<JobEvent>().Except(seen));
     }
 }

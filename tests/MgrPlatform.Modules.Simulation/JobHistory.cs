@@ -1,0 +1,133 @@
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Jobs;
+using MgrPlatform.Modules.Storage;
+
+namespace MgrPlatform.Modules.Simulation;
+
+/// <summary>Compares each commit of the jobs' records with what their steps did. It identifies a job by its serial number.</summary>
+internal sealed class JobHistory(World world)
+{
+    private readonly Dictionary<int, int> _realSteps = [];
+    private readonly HashSet<int> _cleanedUp = [];
+    private readonly HashSet<int> _mayBeObserved = [];
+    private readonly HashSet<int> _startedObserved = [];
+    private readonly HashSet<int> _acknowledged = [];
+    private readonly HashSet<int> _purged = [];
+
+    /// <summary>By version: the jobs whose start had been acknowledged when an upgrade to it was requested.</summary>
+    private readonly Dictionary<int, HashSet<int>> _startedBefore = [];
+    private Dictionary<int, JobRecord> _committed = [];
+    private int _lastSerial;
+
+    public List<JobRecord> Unfinished => [.. _committed.Values.Where(static job => !job.IsFinished)];
+
+    private History History => world.History;
+
+    private bool IsObserved => ModuleModes.Records.Find(world.Monitors.Store, JobOperator.Module).Exists;
+
+    public JobRecord? Find(int serial) => _committed.GetValueOrDefault(serial);
+
+    public int NextSerial()
+    {
+        _lastSerial++;
+        if (IsObserved)
+        {
+            _mayBeObserved.Add(_lastSerial);
+        }
+
+        return _lastSerial;
+    }
+
+    public void Acknowledged(int serial) => _acknowledged.Add(serial);
+
+    public bool HasChangedCluster(JobState state) => state.Count <= _realSteps.GetValueOrDefault(state.Serial);
+
+    public void ChangedCluster(JobState state, bool isCleanup)
+    {
+        if (isCleanup)
+        {
+            _cleanedUp.Add(state.Serial);
+        }
+        else if (!HasChangedCluster(state))
+        {
+            _realSteps[state.Serial] = state.Count;
+        }
+    }
+
+    /// <summary>No job that was acknowledged until now may be in the store, now or later.</summary>
+    public void PurgeSucceeded()
+    {
+        _purged.UnionWith(_acknowledged);
+        CheckPurged();
+    }
+
+    public void UpgradeRequested(Code code) => _startedBefore[code.Version] = [.. _acknowledged];
+
+    public void Upgraded(Code code)
+    {
+        if (code.Has(Traits.HasWork) && _startedBefore.Remove(code.Version, out var started))
+        {
+            var stranded = Unfinished.Find(job => started.Contains(JobState.SerialOf(job)) && !code.Jobs.Contains(job.Name));
+            History.Require(stranded is null, "an upgrade takes the code of a job", stranded);
+        }
+    }
+
+    /// <summary>Called after every commit of the monitors' keys.</summary>
+    public void Observe(string key)
+    {
+        if (ModuleModes.IsModeKey(key) && IsObserved)
+        {
+            // A start that is in progress may get either mode.
+            _mayBeObserved.UnionWith(Enumerable.Range(1, _lastSerial).Except(_acknowledged));
+        }
+
+        if (!key.StartsWith(JobStore.Prefix, StringComparison.Ordinal))
+        {
+            return;
+        }
+
+        var before = _committed;
+        _committed = ReadNewest(world.Monitors.Store).ToDictionary(JobState.SerialOf);
+        foreach (var (serial, old) in before)
+        {
+            if (Find(serial) is { } job)
+            {
+                History.Require(job.Steps >= old.Steps && (job.IsFinished || !old.IsFinished), "a job goes back to an older record", job);
+            }
+            else
+            {
+                History.Require(old.IsFinished || world.Operator.IsPurging(JobOperator.Module), "an unfinished job is lost", old);
+            }
+        }
+
+        foreach (var (serial, job) in _committed)
+        {
+            CheckState(serial, job);
+        }
+
+        CheckPurged();
+    }
+
+    private static IEnumerable<JobRecord> ReadNewest(KeySnapshot keys) => JobStore.Records.List(keys)
+        .GroupBy(static one => one.Record.Id)
+        .Select(static terms => terms.MaxBy(static one => one.Name.Split('/')[^1].PadLeft(10, '0')).Record);
+
+    private void CheckState(int serial, JobRecord job)
+    {
+        var state = JobState.Parse(job.State!.Value);
+        History.Require(state.Serial == serial, "a job gets the result of another job", job);
+        if (job.Observed && _mayBeObserved.Contains(serial))
+        {
+            _startedObserved.Add(serial);
+        }
+
+        if (!_startedObserved.Contains(serial))
+        {
+            History.Require(HasChangedCluster(state), "a job stores a step that has changed nothing", job);
+            var isCleanedUp = job is not { Phase: JobRecord.Cancelled, Message: "" } || _cleanedUp.Contains(serial);
+            History.Require(isCleanedUp, "a job is cancelled, but its clean-up has changed nothing", job);
+        }
+    }
+
+    private void CheckPurged() => History.Require(!_purged.Overlaps(_committed.Keys), "a purged job is in the store", JobOperator.Module);
+}
