@@ -17,6 +17,8 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
 
     public JobHistory Jobs { get; } = new(world);
 
+    public DataHistory Data { get; } = new(world);
+
     public TimeSpan LastScheduleRun { get; private set; }
 
     public void Note(string text) => trace?.WriteLine($"{world.Time.Now.TotalSeconds,10:0.000} {WithoutRandomParts(text)}");

@@ -39,7 +39,7 @@ internal sealed class JobOperator(World world)
     public async Task CheckCompletionAsync()
     {
         world.Operator.Enable(Module);
-        await new Recovery(world).CheckAsync();
+        await new Recovery(world).WaitForRecoveryAsync();
         for (var attempt = 0; attempt < 6 && Jobs.Unfinished.Count > 0 && world.Monitors.Active is { } term; attempt++)
         {
             _ = SetModeAsync(term, ModuleModes.Act);

@@ -47,6 +47,7 @@ internal sealed class Monitors(World world)
     {
         var module = key.StartsWith(PackageRecords.ModulePrefix, StringComparison.Ordinal) ? key.Split('/')[^1] : null;
         var old = module is null ? null : FindInstallation(module);
+        world.History.Data.Observe(key, value);
         Store = Store.With(key, value);
         if (module is not null && FindInstallation(module) is { } record)
         {

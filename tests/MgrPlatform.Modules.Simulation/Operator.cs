@@ -8,6 +8,8 @@ internal sealed class Operator(World world)
 {
     private readonly Dictionary<string, int> _packageCommands = [];
     private readonly HashSet<string> _purging = [];
+    private readonly List<string> _restoring = [];
+    private readonly Dictionary<string, byte[]> _exports = [];
 
     /// <summary>The requests that must end.</summary>
     public List<(string What, Task Reply)> Requests { get; } = [];
@@ -16,6 +18,8 @@ internal sealed class Operator(World world)
     public int CommandsFor(string module) => _packageCommands.GetValueOrDefault(module);
 
     public bool IsPurging(string module) => _purging.Contains(module);
+
+    public bool IsRestoring(string module) => _restoring.Contains(module);
 
     /// <summary>Saves a new version on all managers, or applies it as a package.</summary>
     public void Publish(Code code)
@@ -35,8 +39,20 @@ internal sealed class Operator(World world)
         }
     }
 
-    public void RollBack(string module) =>
-        Track($"module rollback {module}", ChangePackageAsync(module, new JsonObject { ["prefix"] = "module rollback" }));
+    public void RollBack(string module, bool restoresData) => Track($"module rollback {module}", RollBackAsync(module, restoresData));
+
+    /// <summary>Imports the module's last export, or makes a new one.</summary>
+    public void TransferData(string module)
+    {
+        if (_exports.TryGetValue(module, out var file) && !world.OneIn(3))
+        {
+            Track($"module import {module}", ChangePackageAsync(module, new JsonObject { ["prefix"] = "module import" }, file));
+        }
+        else
+        {
+            Track($"module export {module}", ExportAsync(module));
+        }
+    }
 
     public void Disable(string module)
     {
@@ -99,9 +115,44 @@ internal sealed class Operator(World world)
             command["watch_seconds"] = world.AnyOf(0L, 1L, 20L);
         }
 
-        if ((await ChangePackageAsync(code.Name, command, code.Pack(world.Scratch))).IsSuccess)
+        if (code.Option is null)
         {
-            await world.Monitors.CommitAsync(() => world.Monitors.SetOption($"mgr/{code.Name}/{Code.OptionName}", code.Option));
+            command["reset_option"] = new JsonArray(Code.OptionName);
+        }
+        else
+        {
+            command["option"] = new JsonArray($"{Code.OptionName}={code.Option}");
+        }
+
+        if ((await ChangePackageAsync(code.Name, command, code.Pack(world.Scratch))).IsSuccess
+            && (await SendAsync(new JsonObject { ["prefix"] = "module wait", ["module"] = code.Name, ["timeout"] = 30L })).IsSuccess)
+        {
+            world.Upgrades.CheckSuccessfulWait(code.Name);
+        }
+    }
+
+    private async Task RollBackAsync(string module, bool restoresData)
+    {
+        var command = new JsonObject { ["prefix"] = "module rollback" };
+        if (restoresData)
+        {
+            command["restore_data"] = true;
+            _restoring.Add(module);
+        }
+
+        await ChangePackageAsync(module, command);
+        if (restoresData)
+        {
+            _restoring.Remove(module);
+        }
+    }
+
+    private async Task ExportAsync(string module)
+    {
+        if (await SendAsync(new JsonObject { ["prefix"] = "module export", ["module"] = module }) is { IsSuccess: true } result)
+        {
+            world.History.Data.CheckExport(result.Output);
+            _exports[module] = result.Output.ToArray();
         }
     }
 

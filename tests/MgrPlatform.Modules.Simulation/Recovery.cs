@@ -108,6 +108,24 @@ internal sealed class Recovery(World world)
         await CheckModulesAsync(term, obstacles);
     }
 
+    /// <summary>Waits for a minute without an upgrade or a migration, and for the next retry of each module that has failed.</summary>
+    public async Task WaitForRecoveryAsync()
+    {
+        var start = world.Time.Now;
+        do
+        {
+            await world.Time.AdvanceAsync(5);
+            FixDefects();
+        }
+        while (world.Time.Now - start < 2 * MaxRetryDelay && (IsRecent(start) || IsRecent(world.Upgrades.LastActivity) || AwaitsRetry()));
+
+        bool IsRecent(TimeSpan time) => world.Time.Now - time < RecoveryTime;
+
+        // The delay doubles, so it is at most a minute longer than all the earlier ones together.
+        bool AwaitsRetry() => world.Monitors.Active is { } term && term.FailedSince.Any(failed => HasGivenUp(term, failed.Key)
+            && IsRecent(start + TimeSpan.FromTicks(Math.Min((start - failed.Value + RecoveryTime).Duration().Ticks, MaxRetryDelay.Ticks))));
+    }
+
     private static ModuleStatus? StatusOf(Term term, string module) => term.Host.FindAgent(module)?.Status();
 
     /// <summary>It has used up its restarts by its own fault, so it is rightly retried only slowly.</summary>
@@ -124,24 +142,6 @@ internal sealed class Recovery(World world)
                 world.Operator.Publish(code.Next(world));
             }
         }
-    }
-
-    /// <summary>Waits for a minute without an upgrade or a migration, and for the next retry of each module that has failed.</summary>
-    private async Task WaitForRecoveryAsync()
-    {
-        var start = world.Time.Now;
-        do
-        {
-            await world.Time.AdvanceAsync(5);
-            FixDefects();
-        }
-        while (world.Time.Now - start < 2 * MaxRetryDelay && (IsRecent(start) || IsRecent(world.Upgrades.LastActivity) || AwaitsRetry()));
-
-        bool IsRecent(TimeSpan time) => world.Time.Now - time < RecoveryTime;
-
-        // The delay doubles, so it is at most a minute longer than all the earlier ones together.
-        bool AwaitsRetry() => world.Monitors.Active is { } term && term.FailedSince.Any(failed => HasGivenUp(term, failed.Key)
-            && IsRecent(start + TimeSpan.FromTicks(Math.Min((start - failed.Value + RecoveryTime).Duration().Ticks, MaxRetryDelay.Ticks))));
     }
 
     private SimulatedRunner? FindStarted(string module) => world.Runners.Find(runner => runner.Code.Name == module && runner.HasStarted);
@@ -222,6 +222,7 @@ internal sealed class Recovery(World world)
             var wanted = $"{world.Wanted[module].Version}";
             var rule = HasGivenUp(term, module) ? "a failed module is not retried" : "no recovery within a minute";
             History.Require(reply == wanted, $"{rule} after [{obstacles.Trim()}]", $"{module} {wanted}: {reply}");
+            world.Upgrades.CheckStoredState(module);
         }
     }
 }

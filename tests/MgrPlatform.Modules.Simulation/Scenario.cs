@@ -28,6 +28,7 @@ internal sealed class Scenario(World world)
         Publish,
         PublishDefective,
         RollBack,
+        TransferData,
         Reload,
         Toggle,
         InterruptUpgrade,
@@ -161,7 +162,10 @@ internal sealed class Scenario(World world)
                 world.Operator.Publish(code.NextDefective(world));
                 return true;
             case Kind.RollBack when mayChange && code.Has(Traits.Package):
-                world.Operator.RollBack(code.Name);
+                world.Operator.RollBack(code.Name, restoresData: world.OneIn(2));
+                return true;
+            case Kind.TransferData when mayChange && code.Has(Traits.MigratesStore):
+                world.Operator.TransferData(code.Name);
                 return true;
             case Kind.InterruptUpgrade when mayChange && monitors.Enabled.Contains(code.Name):
                 world.Operator.Publish(code.Next(world));

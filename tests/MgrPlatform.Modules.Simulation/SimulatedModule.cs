@@ -93,7 +93,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                 world.History.Started(run);
                 CheckOptions();
                 CheckData();
-                run.HasStarted = true;
+                run.StartedAt = world.Time.Now;
                 break;
             case "shutdown" when parameters.GetProperty("reason").GetString() == "disable":
                 world.History.Count("shutdowns for disable");
@@ -224,7 +224,8 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             await ConvertAsync();
         }
 
-        if (Code.WritesWhileLoading)
+        // From level 0.9, a write before the migration is an error.
+        if (Code.WritesWhileLoading && (Code.HasReleasedLevel || !world.Upgrades.IsMigrationDue(Code)))
         {
             await WriteAsync("loaded", Code.Version);
             world.History.Count("writes of constructors");

@@ -50,7 +50,9 @@ internal sealed class SimulatedRunner : IRunner
 
     public bool IsInStep { get; set; }
 
-    public bool HasStarted { get; set; }
+    public TimeSpan? StartedAt { get; set; }
+
+    public bool HasStarted => StartedAt is not null;
 
     public bool HasActed { get; set; }
 
@@ -76,6 +78,9 @@ internal sealed class SimulatedRunner : IRunner
     public async Task WriteAsync(string key, string? value)
     {
         var write = (Key: StoreKey.Of(Code.Name, key), Value: value, Run: this);
+
+        // Released modules rely on this: the host discards a default that the migration would take for converted data.
+        var isDiscarded = IsLoading && Code.HasReleasedLevel && _world.Upgrades.IsMigrationDue(Code);
         Term.RequestedWrites.Add(write);
         StoredWrites.Remove((write.Key, value));
         try
@@ -88,11 +93,8 @@ internal sealed class SimulatedRunner : IRunner
             throw;
         }
 
-        _world.History.Require(StoredWrites.Contains((write.Key, value)), "a write returns that is not stored", $"{key} of {this}");
-        if (!StoredWrites.Contains((write.Key, value)))
-        {
-            _ = Ended.ContinueWith(_ => _world.History.Require(StoredWrites.Contains((write.Key, value)), "TEMP dropped for good", $"{key} of {this}, migration due {_world.Upgrades.IsMigrationDue(Code)}"));
-        }
+        var isStored = StoredWrites.Contains((write.Key, value));
+        _world.History.Require(isStored != isDiscarded, "a write returns that is not stored", $"{key} of {this}");
     }
 
     public async Task<RpcReply> CallHostAsync(string method, object parameters)

@@ -127,7 +127,11 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
             world.History.Note($"    committed {key}{(world.Wanted.ContainsKey(module) ? $" = {value}" : "")}");
             run?.StoredWrites.Add((key, value));
             world.Monitors.Set(key, value);
-            if (run is null && world.Operator.IsPurging(module))
+            if (run is not null)
+            {
+                world.History.Data.NoteWrite(run.Code);
+            }
+            else if (world.Operator.IsPurging(module))
             {
                 world.History.Replaced(module, 0);
             }

@@ -1,5 +1,6 @@
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Simulation;
 
@@ -49,6 +50,26 @@ internal sealed class Upgrades(World world)
         {
             CheckWatchResult(code, isKept: old.Current.Version == record.Current.Version);
         }
+    }
+
+    public void CheckSuccessfulWait(string module)
+    {
+        world.History.Count("successful waits");
+        var run = world.Runners.Find(other => other.Term.IsActive && other.Code == world.Wanted[module] && other.HasStarted);
+        var hasServed = world.Time.Now - run?.StartedAt >= TimeSpan.FromSeconds(3);
+        world.History.Require(hasServed, "'module wait' succeeds although the wanted code has not served for 3 s", run?.ToString() ?? module);
+        CheckStoredState(module);
+    }
+
+    /// <summary>For a module that is not being changed.</summary>
+    public void CheckStoredState(string module)
+    {
+        var code = world.Wanted[module];
+        var option = world.Monitors.Options.GetValueOrDefault(StoreKey.Of(module, Code.OptionName));
+        var version = StoreVersionRecord.Records.Find(world.Monitors.Store, module).Value?.Version ?? 1;
+        var isWhole = option == code.Option && version == code.StoreVersion && !IsMigrationDue(code);
+        var detail = $"{module} {code.Version} has the option '{option}' and data of version {version}";
+        world.History.Require(isWhole, "code, options and data are not all old or all new", detail);
     }
 
     private void CheckWatchResult(Code code, bool isKept)
