@@ -75,6 +75,8 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
     /// <summary>It keeps running although it cannot listen, as <c>prometheus</c> does.</summary>
     public bool HasUnusableAddress => KeepsPorts && Version % 7 == 0;
 
+    public bool NeedsDisk => Has(Traits.Package | Traits.WritesFileWhileLoading | Traits.WritesFileInServe);
+
     public bool HasReleasedLevel => Level == ReleasedLevel;
 
     /// <summary>As in mgrp 0.7, the changes of its constructor are made while the old run still runs.</summary>

@@ -121,9 +121,9 @@ internal sealed class Recovery(World world)
 
         bool IsRecent(TimeSpan time) => world.Time.Now - time < RecoveryTime;
 
-        // The delay doubles, so it is at most a minute longer than all the earlier ones together.
-        bool AwaitsRetry() => world.Monitors.Active is { } term && term.FailedSince.Any(failed => HasGivenUp(term, failed.Key)
-            && IsRecent(start + TimeSpan.FromTicks(Math.Min((start - failed.Value + RecoveryTime).Duration().Ticks, MaxRetryDelay.Ticks))));
+        // The delay before a retry is about a minute, or else less than the time for which the module has been failed.
+        bool AwaitsRetry() => world.Monitors.Active is { } term && term.FailedSince.Any(failed =>
+            HasGivenUp(term, failed.Key) && IsRecent(start + new[] { (start - failed.Value).Duration(), MaxRetryDelay }.Min()));
     }
 
     private static ModuleStatus? StatusOf(Term term, string module) => term.Host.FindAgent(module)?.Status();
@@ -172,7 +172,7 @@ internal sealed class Recovery(World world)
         if (disk is { WriteError: not 0, Missing.Count: 0 } && hasStandby && !hasYielded)
         {
             var stopped = world.Monitors.Enabled.FirstOrDefault(
-                module => !IsWorking(module) && !HasGivenUp(term, module));
+                module => world.Wanted[module].NeedsDisk && !IsWorking(module) && !HasGivenUp(term, module));
             History.Require(stopped is null, "a manager with a bad disk stays active", stopped);
         }
 

@@ -106,7 +106,9 @@ internal sealed class Scenario(World world)
     private async Task RunRoundAsync()
     {
         Kind[] kinds = [Kind.Publish, Kind.Publish, Kind.Reload, .. Enum.GetValues<Kind>().Where(_ => world.OneIn(2))];
-        var favorite = world.AnyOf(Modules);
+
+        // An upgrade with a migration has the most states.
+        var favorite = world.OneIn(3) ? Array.Find(Modules, static code => code.Name == "versioned")! : world.AnyOf(Modules);
         world.RunsMisbehave = true;
         for (var done = 0; done < TransitionsPerRound;)
         {
