@@ -17,8 +17,13 @@ public sealed class SimulationTests
         Assert.EndsWith("2000 transitions in 20 seeds, of which 0 failed\n", output, StringComparison.Ordinal);
         string[] cases =
         [
-            "commands of constructors", "hand-overs", "migrations", "shutdowns for disable", "unexplained hangs", "writes", "yields",
+            "commands of constructors", "writes of constructors", "changes of constructors at a released level", "hand-overs",
+            "shutdowns for disable", "unexplained hangs", "failures in serve", "yields", "unnoticed failovers",
             "kept ports", "starts of code that binds by itself",
+            "quick migrations", "slow migrations", "failed migrations", "kept upgrades", "undone upgrades", "successful waits",
+            "automatic restores", "requested restores", "imports",
+            "runs of schedules", "finished jobs", "crashes after a job's write", "restarts of a job during its step",
+            "steps that observe mode has held back", "purges during a step", "upgrades refused for a job",
         ];
         Assert.All(cases, reached => Assert.Contains(reached, output, StringComparison.Ordinal));
     }
