@@ -65,7 +65,17 @@ internal sealed class StoredSettings(
         RequireDisabled(module);
         var what = DescribeData(module);
         await new StoreCopies(env, module).PurgeAsync(cancellationToken);
-        await PurgeSteps.DeleteRecordsAsync(env.Backend, features.Records, module, cancellationToken);
+        do
+        {
+            // A command for a job can arrive meanwhile, and store that job again.
+            await PurgeSteps.DeleteRecordsAsync(env.Backend, features.Records, module, cancellationToken);
+            if (!await PurgeSteps.WaitForWritersAsync(() => HasStoppedAsync(module, cancellationToken), env.Time, cancellationToken))
+            {
+                return CommandResult.Failure(Errno.Busy, $"the jobs of module '{module}' are still being changed; repeat the command");
+            }
+        }
+        while (JobStore.Records.NamesOf(env.Backend.Store, module).Any());
+
         actionLog.Forget(module);
         foreach (var option in KeysOf(module, env.Backend.Options.Keys))
         {

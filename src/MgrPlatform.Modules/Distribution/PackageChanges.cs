@@ -82,8 +82,12 @@ internal sealed partial class PackageChanges(
             throw NotLoaded(module, plugin.Version, "nothing was changed", reason);
         }
 
-        // Nothing is taken away if the module is missing or already has this code.
-        var replacesCode = modules.Find(module)?.Plugin is { } current && current.Folder != plugin.Folder;
+        // Nothing is taken away if the module's code is lost, or is this code. A package that has just arrived is not scanned yet.
+        var installed = PackageRecords.Installations.Find(env.Backend.Store, module).Value?.Current;
+        var replaced = installed is not null && cache.Has(installed.Sha256, module)
+            ? cache.FolderOf(installed.Sha256, module)
+            : modules.Find(module)?.Plugin?.Folder;
+        var replacesCode = replaced is not null && replaced != plugin.Folder;
         if (replacesCode && UnfinishedJobs.MissingFrom(trial.Declarations, env.Backend, module) is [var first, ..] missing)
         {
             throw new CommandException(

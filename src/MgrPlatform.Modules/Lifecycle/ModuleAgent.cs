@@ -3,7 +3,9 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
@@ -112,10 +114,22 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public KeySnapshot? TrialStore { get; set; }
 
     /// <summary>The options and secrets that this code sees. It has those that arrive with it before they are stored.</summary>
-    public KeySnapshot OptionsFor(Plugin plugin) =>
-        (TrialChange ?? PendingChange.Find(_env.Backend.Store, Name)) is { } change && change.IsFor(plugin)
+    public KeySnapshot OptionsFor(Plugin plugin)
+    {
+        var options = (TrialChange ?? PendingChange.Find(_env.Backend.Store, Name)) is { } change && change.IsFor(plugin)
             ? change.ApplyTo(_shared.Secrets.GetOptions(), Name)
             : _shared.Secrets.GetOptions();
+        return FindKeptOptions(plugin).Aggregate(options, (kept, option) => kept.With(StoreKey.Of(Name, option.Key), option.Value));
+    }
+
+    /// <summary>A manager that lacks the installed package runs the previous one, which must not get the options of the upgrade.</summary>
+    /// <remarks>The option <c>sandbox</c> is not kept, because its earlier value may give more access.</remarks>
+    public IEnumerable<KeyValuePair<string, string?>> FindKeptOptions(Plugin plugin) =>
+        TrialChange is null
+            && PackageRecords.Installations.Find(_env.Backend.Store, Name).Value is { PreviousOptions: { } options } installation
+            && installation.Previous?.Sha256 == Installation.ChecksumOf(plugin.Folder)
+            ? options.Where(static option => option.Key != OperatorSandbox.OptionName)
+            : [];
 
     /// <summary>The folder's limits, but for those that an operator has set.</summary>
     public PluginLimits LimitsOf(Plugin plugin, ModuleDeclarations declarations) =>

@@ -17,7 +17,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
 {
     // A change that is pushed while a run's 'initialize' is being written must not be sent ahead of it: the runner would ignore it.
     private readonly Lock _pushOrder = new();
-    private readonly List<IRunner> _runners = [];
+    private readonly List<(IRunner Runner, Plugin Plugin)> _runners = [];
     private ImmutableList<IRunner> _loading = [];
 
     /// <summary>The runners that have not responded to <c>initialize</c> yet.</summary>
@@ -27,9 +27,15 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
     {
         lock (_pushOrder)
         {
-            foreach (var runner in _runners.ToArray())
+            foreach (var (runner, plugin) in _runners.ToArray())
             {
-                var withheld = method == PairChanges.Options ? shared.Sandboxes.FindUngrantedOptions(runner.Confinement) : [];
+                HashSet<string> withheld = [];
+                if (method == PairChanges.Options)
+                {
+                    withheld.UnionWith(shared.Sandboxes.FindUngrantedOptions(runner.Confinement));
+                    withheld.UnionWith(agent.FindKeptOptions(plugin).Select(static option => option.Key));
+                }
+
                 PairChanges.Send(runner, method, changes.Where(change => !withheld.Contains(change.Key)));
             }
         }
@@ -39,7 +45,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
     {
         lock (_pushOrder)
         {
-            _runners.Remove(runner);
+            _runners.RemoveAll(entry => entry.Runner == runner);
         }
     }
 
@@ -57,7 +63,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
             RunnerCall call;
             lock (_pushOrder)
             {
-                _runners.Add(runner);
+                _runners.Add((runner, start.Plugin));
                 IEnumerable<KeyValuePair<string, string>> remaining = [];
                 var options = agent.OptionsFor(start.Plugin);
                 var store = agent.TrialStore ?? env.Backend.Store;
