@@ -25,6 +25,12 @@ internal sealed class Upgrades(World world)
     /// <summary>The code cannot start on the stored data, however often it is tried.</summary>
     public bool IsDefective(Code code) => code.IsBroken || (code.Migration > Migration.IsSlow && IsMigrationDue(code));
 
+    public bool IsMigrationDue(Code code)
+    {
+        var record = StoreVersionRecord.Records.Find(world.Monitors.Store, code.Name).Value;
+        return (record?.MigratingFrom ?? record?.Version ?? 1) < code.StoreVersion;
+    }
+
     public void RecordChanged(string module, Installation? old, Installation record)
     {
         NoteActivity();
@@ -57,7 +63,7 @@ internal sealed class Upgrades(World world)
         world.History.Count("successful waits");
         var run = world.Runners.Find(other => other.Term.IsActive && other.Code == world.Wanted[module] && other.HasStarted);
         var hasServed = world.Time.Now - run?.StartedAt >= TimeSpan.FromSeconds(3);
-        world.History.Require(hasServed, "'module wait' succeeds although the wanted code has not served for 3 s", run?.ToString() ?? module);
+        world.History.Require(hasServed, "'module wait' succeeds before the wanted code has served for 3 s", run?.ToString() ?? module);
         CheckStoredState(module);
     }
 
@@ -80,11 +86,5 @@ internal sealed class Upgrades(World world)
             world.History.Require(!code.IsBroken, "a watched upgrade keeps code that does not load", code.Version);
             world.History.Require(!IsMigrationDue(code), "a failed migration leaves the module down", $"{code.Name} {code.Version}");
         }
-    }
-
-    public bool IsMigrationDue(Code code)
-    {
-        var record = StoreVersionRecord.Records.Find(world.Monitors.Store, code.Name).Value;
-        return (record?.MigratingFrom ?? record?.Version ?? 1) < code.StoreVersion;
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
@@ -29,8 +30,9 @@ public sealed class SimulationTests
     }
 
     [Theory]
-    [InlineData("500205")] // A package is dropped while the writes of its constructor are stored.
-    [InlineData("500279")] // A reload finishes while the host begins to stop.
+    [InlineData("26")] // A manager that cannot fetch a package runs the previous one after its options were changed.
+    [InlineData("28")] // A manager gets an upgrade before it has scanned the installed package, which has an unfinished job.
+    [InlineData("58")] // A command for a job arrives during a purge.
     public async Task A_seed_with_a_rare_order_of_events_passes(string seed) =>
         Assert.EndsWith("of which 0 failed\n", await SimulateAsync(seed, "1"), StringComparison.Ordinal);
 
@@ -42,9 +44,13 @@ public sealed class SimulationTests
     [Trait("matrix", "full")]
     public async Task The_life_cycle_keeps_its_promises_with_new_seeds()
     {
-        var first = Environment.GetEnvironmentVariable("MGRP_SEED") ?? $"{Random.Shared.Next(1_000_000)}";
+        var chosen = Environment.GetEnvironmentVariable("MGRP_SEED");
+        var first = chosen is null ? Random.Shared.Next(1_000_000) : int.Parse(chosen, CultureInfo.InvariantCulture);
 
-        Assert.EndsWith("of which 0 failed\n", await SimulateAsync(first, "1000"), StringComparison.Ordinal);
+        // Each process has one thread, and 500 seeds take about 25 minutes.
+        var outputs = await Task.WhenAll(SimulateAsync($"{first}", "500"), SimulateAsync($"{first + 500}", "500"));
+
+        Assert.All(outputs, static output => Assert.EndsWith("of which 0 failed\n", output, StringComparison.Ordinal));
     }
 
     private static async Task<string> SimulateAsync(params string[] arguments)
