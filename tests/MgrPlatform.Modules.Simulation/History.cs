@@ -88,12 +88,12 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
     {
     }
 
-    /// <summary>The kernel chooses it, so it would keep a trace from repeating.</summary>
-    [GeneratedRegex(@"(?<=127\.0\.0\.1:)[0-9]+")]
-    private static partial Regex Port();
+    /// <summary>A port, the ID of a change, or a temporary directory. Each would keep a trace from repeating.</summary>
+    [GeneratedRegex(@"(?<=127\.0\.0\.1:)[0-9]+|(?<=[0-9]-)[0-9a-f]{8}\b|(?<=/packages/)\w{8}\.\w{3}")]
+    private static partial Regex RandomPart();
 
     private string WithoutRandomParts(string text) =>
-        Port().Replace(text, "PORT").Replace(world.Scratch, "SCRATCH", StringComparison.Ordinal);
+        RandomPart().Replace(text, "RANDOM").Replace(world.Scratch, "SCRATCH", StringComparison.Ordinal);
 
     private sealed class Logger(History history, string category) : ILogger
     {
