@@ -46,9 +46,19 @@ internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules
                 return readiness with { HasFailed = true };
             }
 
-            if (now > end || (readiness.WorksAfter(duration) && await IsAnnouncedAsync(module, cancellationToken)))
+            if (now > end)
             {
                 return readiness;
+            }
+
+            if (readiness.WorksAfter(duration) && await IsAnnouncedAsync(module, cancellationToken))
+            {
+                // The monitors may have taken a whole outage to reply, and the module may have failed meanwhile.
+                readiness = Readiness.Of(env, module, modules.Find(module));
+                if (readiness.WorksAfter(duration))
+                {
+                    return readiness;
+                }
             }
 
             await Task.Delay(PollInterval, env.Time, cancellationToken);
