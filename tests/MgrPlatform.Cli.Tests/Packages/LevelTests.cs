@@ -85,7 +85,8 @@ public sealed class LevelTests : IDisposable
         var run = await ToolRun.RunMgrpAsync(_plugin.Parent, "module", "check", "hello");
 
         Assert.Contains(
-            "  level    0.7 (requires mgrp >=0.7); \"level\": \"0.9\" would change nothing", run.Output, StringComparison.Ordinal);
+            "  level    0.7 (requires mgrp >=0.7); \"level\": \"0.9\" would change the following", run.Output, StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"from 0\.[78]:", run.Output);
         Assert.Contains("names no level", run.Error, StringComparison.Ordinal);
     }
 
