@@ -131,7 +131,7 @@ function outputOf(result) {
   if (failure !== undefined) {
     throw new TypeError(failure);
   }
-  if (retval < 0) {
+  if (retval !== 0) {
     throw new CommandError(retval, stderr);
   }
   return result.stdout?.length > 0 ? result.stdout : undefined;

@@ -54,7 +54,7 @@ def _describe(value: Any) -> str:
 
 
 def _wrong(what: str) -> dict[str, Any]:
-    return failed_reply("The module %s. A command must return (int, str, str): retval, stdout, stderr; or a Table." % what)
+    return failed_reply("The module %s. A command must return (int, str, str): retval, stdout, stderr; or a Table, Tables or Findings." % what)
 
 
 def refused_reply(error: BaseException) -> bytes | None:

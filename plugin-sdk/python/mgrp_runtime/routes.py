@@ -6,6 +6,7 @@ import base64
 import errno
 import inspect
 import json as jsonlib
+import re
 from typing import Any, Callable, Mapping, Sequence, TypeVar
 
 from .findings import Findings
@@ -167,8 +168,8 @@ def _is_command_result(result: Any) -> bool:
 def _to_response(result: Any) -> Response:
     if _is_command_result(result) and "command_results" in current().rules:
         retval, stdout, stderr = result
-        if retval < 0:
-            return _error_response(retval, stderr)
+        if retval != 0:
+            return _error_response(-abs(retval), stderr)
         result = stdout or None
     if isinstance(result, Response):
         return result
@@ -179,12 +180,27 @@ def _to_response(result: Any) -> Response:
     return Response(json=result)
 
 
+def _takes_request(method: Callable[..., Any]) -> bool:
+    """False if the first parameter is an argument of a command, where a request would count as a flag that is set."""
+    first = next(iter(inspect.signature(method).parameters.values()), None)
+    if first is None:
+        return False
+    # The annotation can be a string, so only its text is compared.
+    is_argument = first.annotation not in (first.empty, object) and not re.search(r"\b(Request|Any)\b", str(first.annotation))
+    if not is_argument or "command_results" not in current().rules:
+        return True
+    if first.default is first.empty:
+        raise TypeError("a route can pass only a Request, and not the argument '%s'; call %s from another method that takes the Request"
+                        % (first.name, method.__name__))
+    return False
+
+
 class _Route(Handler):
     kind = "route"
 
     def call(self, method: Callable[..., Any], params: dict[str, Any]) -> dict[str, Any]:
         try:
-            result = method(Request(params)) if inspect.signature(method).parameters else method()
+            result = method(Request(params)) if _takes_request(method) else method()
         except _InvalidBody as error:
             result = Response(status=400, json={"error": str(error)})
         except Exception as error:

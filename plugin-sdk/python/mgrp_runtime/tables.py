@@ -86,6 +86,8 @@ class Tables:
     """
 
     def __init__(self, tables: Mapping[str, Table]):
+        if isinstance(tables, (list, tuple)) and any(isinstance(table, Table) for table in tables):
+            raise TypeError('Tables needs a key for each table: Tables({"ranks": ranks, "pools": pools})')
         self.tables: dict[str, Table] = dict(tables)
         for key, table in self.tables.items():
             if not isinstance(table, Table):

@@ -12,6 +12,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from fake_host import SDK, CallFailed, FakeCluster, Plugins, RunnerProcess  # noqa: E402
 import mgr_module  # noqa: E402
 import mgrp  # noqa: E402
+from mgrp_runtime.host import current  # noqa: E402
 from mgrp_runtime.testing.cron import Cron  # noqa: E402
 
 HEADER = """
@@ -195,6 +196,23 @@ class Routes(ModuleTest):
     def put(self, request):
         self.runs.append(request.json())
 """
+
+    def test_a_command_that_is_a_route_keeps_its_defaults_and_its_error(self):
+        module = self.load("""
+    @route("GET", "/wipe")
+    @CLIWriteCommand("sample wipe")
+    def wipe(self, confirmed: bool = False):
+        return (0, "wiped", "") if confirmed else (1, "", "confirm it")
+
+    @route("GET", "/typed")
+    def typed(self, request: "Request"):
+        return request.path
+""")
+        current().rules = ["command_results"]
+
+        refusal = module.route("GET", "/wipe")
+        self.assertEqual((403, {"error": "confirm it"}), (refusal.status, refusal.json()))
+        self.assertEqual("/typed", module.route("GET", "/typed").text)
 
     def test_a_test_calls_routes_as_a_client_does(self):
         module = self.load(self.BODY)

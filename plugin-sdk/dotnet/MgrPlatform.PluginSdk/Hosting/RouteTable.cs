@@ -80,7 +80,7 @@ internal sealed class RouteTable
 
     private static object? OutputOf(CommandReply reply) => reply switch
     {
-        { IsSuccess: false } => throw new CommandException(reply.Code, reply.Status),
+        { Code: not 0 } => throw new CommandException(reply.Code, reply.Status),
         { Findings: { } findings } => findings,
         { Table: { } table } => table,
         _ => reply.Output.Length > 0 ? reply.Output : null,
