@@ -107,9 +107,13 @@ internal sealed class ChangePlanner(HostEnvironment env, PackageStore store, Pen
         var chosen = order.Restores || (isLossless && !order.IsForced) ? fitting : null;
         if (chosen is null && data.FindRefusal(order.IsForced) is { } refusal)
         {
-            var advice = fitting is null ? "" : $", or with --restore-data to restore its copy ({fitting.Describe()})";
+            var age = fitting?.Upload == copies.BeforeMigration?.Upload ? "" : ", which may be older than the last migration";
             var lack = order.Restores && data.IsDowngrade ? $"no copy of the data has version {data.To} or lower, and " : "";
-            throw new CommandException(refusal.Errno, $"{lack}{refusal.Message}{advice}");
+            var message = fitting is null
+                ? $"{lack}{refusal.Message}"
+                : $"{data.Conflict}, so nothing was changed; repeat the command with --restore-data to restore its copy "
+                    + $"({fitting.Describe()}{age}), or with --force to start that code although it may misread the data";
+            throw new CommandException(refusal.Errno, message);
         }
 
         var makesCopy = chosen is null ? data.To > data.From && data.Record.Value?.MigratingFrom is null : !isLossless;

@@ -242,11 +242,15 @@ internal sealed partial class PackageChanges(
         var state = await StateAsync(module, isEnabled, isCaller, cancellationToken);
         var data = StoreChange.Of(env.Backend.Store, plugin);
         var sourceNote = modules.Find(module)?.Situation.SourceNote is { Length: > 0 } note ? $"note: {note}" : "";
+        var migration = data.Record.Value?.MigratingFrom is not null && !env.Backend.EnabledModules.Contains(module)
+            ? "warning: the migration of the stored data is unfinished, and runs again when the module is enabled"
+            : "";
+        string[] notes = [outcome.Note, migration, sourceNote];
         return outcome with
         {
             Summary = outcome.Summary + state,
             Warnings = [.. outcome.Warnings, .. StandbyProblems.Find(env, module)],
-            Note = $"{outcome.Note}\n{sourceNote}".Trim(),
+            Note = string.Join('\n', notes.Where(static line => line.Length > 0)),
             Failure = isCaller ? null : FindUnfinished(data),
         };
     }

@@ -153,7 +153,8 @@ internal sealed class PackageInstaller(
             var review = reviewer.Review(records, module, previous.Sha256, old.Current);
             review.Enforce(isGranted);
             plugin = changes.PluginOf(module, previous);
-            var restored = planner.ChooseData(await StoreChange.ReadAsync(env.Backend, plugin, client.Token), order);
+            var data = await StoreChange.ReadAsync(env.Backend, plugin, client.Token);
+            var restored = planner.ChooseData(data, order);
 
             // The earlier value of the option 'sandbox' may give more access.
             var options = old.PreviousOptions?.Where(option => isGranted || option.Key != OperatorSandbox.OptionName).ToDictionary();
@@ -165,7 +166,7 @@ internal sealed class PackageInstaller(
             await changes.ChangeAsync(module, old, wanted, extras, order.IsForced, cancellationToken);
             outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference)
             {
-                Note = Lines(note, DescribeRestored(extras), DescribeOptions(extras)),
+                Note = Lines(note, DescribeData(data, order, extras), DescribeOptions(extras)),
             };
         }
 
@@ -218,8 +219,16 @@ internal sealed class PackageInstaller(
 
     private static string Lines(params string[] lines) => string.Join('\n', lines.Where(static line => line.Length > 0));
 
-    private static string DescribeRestored(PackageExtras extras) =>
-        extras.Data is { } copy ? $"note: the stored data is replaced with its copy ({copy.Describe()})" : "";
+    /// <summary>What happens to the stored data, if the operator may not expect it.</summary>
+    private static string DescribeData(StoreChange data, DataOrder order, PackageExtras extras) => extras.Data switch
+    {
+        { } copy => $"note: the stored data is replaced with its copy ({copy.Describe()})",
+        _ when data.IsDowngrade =>
+            $"warning: the stored data of version {data.From} was not converted, and now counts as version {data.To}",
+        _ when order.Restores => "note: --restore-data has no effect, because this version can use the present data; "
+            + "to return to a copy, export and import it",
+        _ => "",
+    };
 
     private static string DescribeOptions(PackageExtras extras) => extras.Options is { Count: > 0 } options
         ? $"note: these options have their previous values again: {string.Join(", ", options.Keys.Order(StringComparer.Ordinal))}"
@@ -424,7 +433,7 @@ internal sealed class PackageInstaller(
         var outcome = new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference)
         {
             Errors = loaded.Errors,
-            Note = Lines(PackagePreview.DescribeLevel(level, plugin), DescribeRestored(extras)),
+            Note = Lines(PackagePreview.DescribeLevel(level, plugin), isSame ? "" : DescribeData(data, order.Data, extras)),
             Warnings = [.. loaded.Declarations.LostCommands.Except(loaded.Errors)],
         };
         return (outcome, wanted);
@@ -442,7 +451,9 @@ internal sealed class PackageInstaller(
             ? throw new CommandException(
                 Errno.Exists,
                 $"{module} {plugin.Version} is installed already, and its option '{name}' has another value; "
-                    + $"change it with 'ceph config set mgr mgr/{module}/{name} VALUE'")
+                    + (changed[name] is null
+                        ? $"reset it with 'ceph config rm mgr mgr/{module}/{name}'"
+                        : $"change it with 'ceph config set mgr mgr/{module}/{name} VALUE'"))
             : changed;
     }
 

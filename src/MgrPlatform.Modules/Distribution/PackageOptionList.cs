@@ -15,10 +15,23 @@ internal static class PackageOptionList
     public static Dictionary<string, string?> Read(CommandRequest request)
     {
         Dictionary<string, string?> options = new(StringComparer.Ordinal);
-        foreach (var pair in Words(request, "option").Select(static word => word.Split('=', 2)))
+        string? last = null;
+        foreach (var word in Words(request, "option"))
         {
-            // The word is not quoted, because it may be a password whose name was forgotten.
-            Add(pair[0], pair.Length == 2 ? pair[1] : throw new CommandException(Errno.Invalid, "write each --option as NAME=VALUE"));
+            if (word.Split('=', 2) is [var name, var value] && (last is null || IsMeantAsName(name)))
+            {
+                Add(name, value);
+                last = name;
+            }
+            else if (last is not null)
+            {
+                options[last] += $",{word}"; // Ceph's CLI splits the value of a repeatable flag at its commas.
+            }
+            else
+            {
+                // The word is not quoted, because it may be a password whose name was forgotten.
+                throw new CommandException(Errno.Invalid, "write each --option as NAME=VALUE");
+            }
         }
 
         foreach (var name in Words(request, "reset_option"))
@@ -30,7 +43,7 @@ internal static class PackageOptionList
 
         void Add(string name, string? value)
         {
-            if (name.Length == 0 || !name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-' or '.'))
+            if (!IsName(name))
             {
                 throw new CommandException(
                     Errno.Invalid, $"'{ModuleText.Printable(name)}' is not the name of an option; omit the prefix mgr/MODULE/");
@@ -80,6 +93,12 @@ internal static class PackageOptionList
         ("bool", "no" or "off") => "false",
         _ => text,
     };
+
+    private static bool IsName(string name) =>
+        name.Length > 0 && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-' or '.');
+
+    /// <summary>A mistyped name must give an error, and not become a part of the previous value.</summary>
+    private static bool IsMeantAsName(string text) => text.StartsWith("mgr/", StringComparison.Ordinal) || !text.Any("/:?&".Contains);
 
     private static IEnumerable<string> Words(CommandRequest request, string name) =>
         request.Command[name] is JsonArray words ? words.Select(static word => $"{word}") : [];

@@ -39,9 +39,9 @@ internal sealed class StoreTransfer(
             throw new CommandException(Errno.NotFound, $"there is no module '{module}' and no stored data of it; see 'ceph module ls'");
         }
 
-        var warning = data.MigratingFrom is null
-            ? ""
-            : "warning: the data is partly migrated; with --copy 1, the command exports the data from before the migration";
+        var before = Array.FindIndex(copies.Record.Copies, kept => kept.Upload == copies.BeforeMigration?.Upload) + 1;
+        var advice = before > 0 ? $"; with --copy {before}, the command exports the data from before the migration" : "";
+        var warning = data.MigratingFrom is null ? "" : $"warning: the data is partly migrated{advice}";
         return new CommandResult(0, data.ToBytes(), warning);
     }
 
@@ -102,7 +102,7 @@ internal sealed class StoreTransfer(
         {
             throw Refuse(
                 Errno.PermissionDenied,
-                $"the data has version {data.StoreVersion}, but {module} has store_version {version}; upgrade the module first");
+                $"the data has version {data.StoreVersion}, but {module} has store_version {version}; use a later version of the module");
         }
 
         if ((await store.ReadAsync(cancellationToken)).Find(module)?.Watch is not null)

@@ -120,6 +120,34 @@ public sealed class StoreCopyTests
     }
 
     [Fact]
+    public async Task Imports_do_not_displace_the_copy_that_a_rollback_needs()
+    {
+        await using var host = await StartAsync();
+        await host.AskAsync("module upgrade hello", Second(host, Moves));
+        var file = (await ExportAsync(host)).ToBytes();
+        for (var import = 0; import < StoreCopyRecord.MaxCopies; import++)
+        {
+            host.Test.Backend.SetStore(["mgr/hello/extra"], $"{import}");
+            await host.AskAsync("module import hello", file);
+        }
+
+        await host.AskAsync("module rollback hello --restore-data");
+
+        Assert.Equal(("1.0.0", 1, Old), await StateAsync(host));
+    }
+
+    [Fact]
+    public async Task A_rollback_reports_that_it_had_no_data_to_restore()
+    {
+        await using var host = await StartAsync();
+        await host.AskAsync("module upgrade hello", host.Package("1.1.0"));
+
+        var result = await host.SayAsync("module rollback hello --restore-data");
+
+        Assert.Contains("--restore-data has no effect", result.Status, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_import_that_could_not_finish_or_start_changes_nothing()
     {
         await using var host = await StartAsync();
@@ -129,7 +157,7 @@ public sealed class StoreCopyTests
 
         await host.RefusesAsync("module import hello", null, "-i FILE");
         await host.RefusesAsync("module import hello", (present with { Module = "other" }).ToBytes(), "the data of 'other'");
-        await host.RefusesAsync("module import hello", (present with { StoreVersion = 2 }).ToBytes(), "upgrade the module first");
+        await host.RefusesAsync("module import hello", (present with { StoreVersion = 2 }).ToBytes(), "use a later version of the module");
         await host.RefusesAsync("module import hello", large.ToBytes(), "'big' has 70000 bytes");
         await host.RefusesAsync("module export helo", null, "there is no module 'helo'");
 

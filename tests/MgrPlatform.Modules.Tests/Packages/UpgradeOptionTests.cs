@@ -12,7 +12,7 @@ public sealed class UpgradeOptionTests
     private const string Days = "mgr/hello/days";
 
     private const string Declared = """
-        MODULE_OPTIONS = [{'name': 'days', 'type': 'int', 'default': 30, 'max': 400}, {'name': 'token', 'secret': True}]
+        MODULE_OPTIONS = [{'name': 'days', 'type': 'int', 'default': 30, 'max': 400}, {'name': 'token', 'secret': True}, {'name': 'hosts'}]
             def __init__(self, *a): super().__init__(*a); self.days = self.get_module_option('days'); 1 / self.days
             def migrate_store(self, old): self.set_store('migrated', str(self.get_module_option('days')))
             def serve(self): self.set_store('served', self.get_store('served', '') + '%d;' % self.days); 1 / (self.days - 13)
@@ -52,6 +52,16 @@ public sealed class UpgradeOptionTests
         Assert.Equal("1.0.0", await host.AskAsync("hello"));
         Assert.Equal(options, Options(host));
         Assert.Equal(0, host.Test.Module("hello").Restarts);
+    }
+
+    [Fact]
+    public async Task A_value_keeps_its_commas()
+    {
+        await using var host = await PackageHost.StartAsync();
+
+        await host.AskAsync("module install --no-enable --option hosts=a,b,/c?d=e --option days=7", Package(host, "1.0.0"));
+
+        Assert.Equal([$"{Days}=7", "mgr/hello/hosts=a,b,/c?d=e"], Options(host));
     }
 
     [Fact]

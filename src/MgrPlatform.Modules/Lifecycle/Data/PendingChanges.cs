@@ -131,6 +131,11 @@ internal sealed partial class PendingChanges(HostEnvironment env, ModuleDirector
             var reason = change.Package is null ? "before an import" : "before a rollback";
             await copies.KeepAsync(present, reason, change.Id, cancellationToken);
         }
+        else if (!change.SkipsCopy && !isKept)
+        {
+            // After an interruption, the half-replaced data would look worth a copy.
+            await PendingChange.Records.PutAsync(env.Backend, $"{module}/{change.Id}", change with { SkipsCopy = true }, cancellationToken);
+        }
 
         await copies.Store.ReplaceAsync(wanted, cancellationToken);
 

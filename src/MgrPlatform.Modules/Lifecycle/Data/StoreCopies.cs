@@ -54,8 +54,12 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
         var record = Record;
 
         // An upgrade that fails again and again must not displace the other copies.
-        var others = record.Copies.Where(other => (other.Sha256, other.StoreVersion) != (copy.Sha256, copy.StoreVersion));
-        StoreCopy[] kept = [copy, .. others.Take(StoreCopyRecord.MaxCopies - 1)];
+        var others = record.Copies.Where(other => (other.Sha256, other.StoreVersion) != (copy.Sha256, copy.StoreVersion)).ToList();
+
+        // Imports must not displace the copy that a rollback needs.
+        var wayBack = others.Find(other => other.StoreVersion < copy.StoreVersion);
+        var chosen = others.OrderBy(other => other != wayBack).Take(StoreCopyRecord.MaxCopies - 1).ToHashSet();
+        StoreCopy[] kept = [copy, .. others.Where(chosen.Contains)];
         await StoreCopyRecord.Records.PutAsync(env.Backend, module, record with { Copies = kept }, cancellationToken);
         await SweepAsync(record.Copies.Except(kept), cancellationToken);
         return copy;
