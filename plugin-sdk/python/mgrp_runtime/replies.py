@@ -54,7 +54,8 @@ def _describe(value: Any) -> str:
 
 
 def _wrong(what: str) -> dict[str, Any]:
-    return failed_reply("The module %s. A command must return (int, str, str): retval, stdout, stderr; or a Table, Tables or Findings." % what)
+    return failed_reply(
+        "The module %s. A command must return (int, str, str): retval, stdout, stderr; or a Table, Tables or Findings." % what)
 
 
 def refused_reply(error: BaseException) -> bytes | None:
