@@ -21,6 +21,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private readonly AgentLoop _loop;
     private readonly Task _running;
     private Plugin? _plugin;
+    private volatile SeenOptions? _lastOptions;
 
     public ModuleAgent(string name, AgentFactory shared)
     {
@@ -116,10 +117,19 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <summary>The options and secrets that this code sees. It has those that arrive with it before they are stored.</summary>
     public KeySnapshot OptionsFor(Plugin plugin)
     {
-        var options = (TrialChange ?? PendingChange.Find(_env.Backend.Store, Name)) is { } change && change.IsFor(plugin)
-            ? change.ApplyTo(_shared.Secrets.GetOptions(), Name)
-            : _shared.Secrets.GetOptions();
-        return FindKeptOptions(plugin).Aggregate(options, (kept, option) => kept.With(StoreKey.Of(Name, option.Key), option.Value));
+        // Every command reads its limits from these, and must not parse the module's records each time.
+        var (store, stored) = (_env.Backend.Store, _shared.Secrets.GetOptions());
+        if (_lastOptions is { } last && last.Store == store && last.Stored == stored && last.Folder == plugin.Folder)
+        {
+            return last.Seen;
+        }
+
+        var options = (TrialChange ?? PendingChange.Find(store, Name)) is { } change && change.IsFor(plugin)
+            ? change.ApplyTo(stored, Name)
+            : stored;
+        var seen = FindKeptOptions(plugin).Aggregate(options, (kept, option) => kept.With(StoreKey.Of(Name, option.Key), option.Value));
+        _lastOptions = new SeenOptions(store, stored, plugin.Folder, seen);
+        return seen;
     }
 
     /// <summary>A manager that lacks the installed package runs the previous one, which must not get the options of the upgrade.</summary>
@@ -244,4 +254,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     private Plugin ApplyRecords(Plugin found) =>
         KeptLevel.Apply(ManifestRecord.RefuseIfMissing(found, Loaded?.Plugin, _env.Backend.Store), Loaded, _env.Backend.Store);
+
+    private sealed record SeenOptions(KeySnapshot Store, KeySnapshot Stored, string Folder, KeySnapshot Seen);
 }
