@@ -1,5 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Host;
@@ -94,6 +95,9 @@ public sealed class StateHandOverTests
             await test.Host.ReloadAsync("counter", Token);
             await test.UntilAsync("counter", _ => ReasonOf(test) == "reload", "shut down for a reload");
 
+            // That write has outdated the run that was loaded next to it, which therefore could not store its own reason.
+            await Eventually.SeeAsync(
+                () => test.Host.FindAgent("counter")!.Current, static run => run is { Number: > 1, IsOpen: true }, "open", Token);
             test.Backend.Disable("counter");
             await test.UntilAsync("counter", static status => status.State == ModuleState.Disabled, "disabled");
             Assert.Equal("disable", ReasonOf(test));
