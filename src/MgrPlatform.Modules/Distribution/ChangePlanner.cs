@@ -116,7 +116,7 @@ internal sealed class ChangePlanner(HostEnvironment env, PackageStore store, Pen
             throw new CommandException(refusal.Errno, message);
         }
 
-        var makesCopy = chosen is null ? data.To > data.From && data.Record.Value?.MigratingFrom is null : !isLossless;
+        var makesCopy = chosen is null ? data.To > data.From && !copies.IsMigrationUnfinished : !isLossless;
         return makesCopy && !order.SkipsCopy && copies.FindSizeProblem() is { } problem
             ? throw new CommandException(
                 Errno.FileTooBig, $"{data.Plugin.Name} was not changed, because {problem}; to go on without a copy, add --no-data-copy")

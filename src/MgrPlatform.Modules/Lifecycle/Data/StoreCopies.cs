@@ -36,9 +36,9 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
         ? $"its store is larger than the {env.Options.MaxStoreCopyBytes / 1048576.0:0.###} MiB that the manager can keep a copy of"
         : null;
 
-    /// <summary>This code would begin a migration, and the operator has not waived the copy.</summary>
-    public bool NeedsCopy(Plugin plugin) => Version?.MigratingFrom is null
-        && StoreVersionRecord.FindMigration(env.Backend.Store, plugin) is not null
+    /// <summary>This code would raise the version of the data, no copy leads back, and the operator has not waived one.</summary>
+    public bool NeedsCopy(Plugin plugin) => (Version?.Version ?? 1) < StoreVersionRecord.VersionOf(plugin)
+        && !IsMigrationUnfinished
         && Record.WaivedFor != StoreVersionRecord.VersionOf(plugin);
 
     /// <param name="version">The <c>store_version</c> whose migration needs no copy; null withdraws a waiver.</param>
