@@ -14,7 +14,7 @@ internal sealed class RetryTimer(RestartBudget budget, List<ModuleEffect> effect
     private bool _isArmed;
 
     public string WhyGivenUp => _failures.Count > budget.Restarts
-        ? $"more than {budget.Restarts} failures in {budget.Window.TotalMinutes:0} minutes, so it is retried only from time to time"
+        ? $"{_failures.Count} failures in {budget.Window.TotalMinutes:0} minutes, so it is retried only from time to time"
         : "it is retried from time to time";
 
     /// <summary>Why the module is failed. It stays set during the later attempts, until one of them works.</summary>
