@@ -58,7 +58,7 @@ internal static class ReadCommands
         (Recipient.ManagerTell, CommandCatalog.ManagerTell, ["config diff get mgr_tick_period", "config get mgr_tick_period"]),
         (Recipient.Manager, CommandCatalog.ModuleHost, [
             "module actions balancer", "module info balancer", "module job show balancer 1", "module logs balancer",
-            "module explain balancer", "module options balancer", "module wait balancer",
+            "module explain balancer", "module export balancer", "module options balancer", "module wait balancer",
         ]),
         (Recipient.Manager, CommandCatalog.Manager, [
             "config show mgr.x", "config show-with-defaults mgr.x",
