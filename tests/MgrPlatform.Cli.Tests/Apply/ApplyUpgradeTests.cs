@@ -82,7 +82,7 @@ public sealed class ApplyUpgradeTests : IAsyncDisposable
         Assert.Equal("2 Zürich [365, False]", await _site.CephAsync("m show"));
 
         var refused = await ApplyAsync(1, "file: m-1.mgrp");
-        Assert.Matches("'force: true'.*'restore_data: true'", refused.Error);
+        Assert.Matches("'restore_data: true'.*'force: true'", refused.Error);
         Assert.DoesNotContain("--", refused.Error, StringComparison.Ordinal);
 
         var restored = await ApplyAsync(0, "file: m-1.mgrp, restore_data: true");
