@@ -23,6 +23,9 @@ internal sealed partial class PackageChanges(
 {
     private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>A module that fails at every start may just have been restarted.</summary>
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     public PackageLocks Locks { get; } = new();
@@ -178,6 +181,44 @@ internal sealed partial class PackageChanges(
     {
         await planner.CommitAsync(module, installation, extras, cancellationToken);
         await plugins.FollowPackagesAsync(module, cancellationToken);
+    }
+
+    /// <summary>Like <see cref="RestoreAsync"/> with the copy from before a migration, unless that would lose a write.</summary>
+    /// <returns>False if the module has stored something since its migration, or still has a run that could.</returns>
+    public async Task<bool> TryRestoreCopyAsync(
+        string module, Installation installation, PackageExtras extras, CancellationToken cancellationToken)
+    {
+        var copies = new StoreCopies(env, module);
+        var agent = modules.Find(module);
+        var writes = agent?.Writes ?? new PendingWrites();
+        var isLossless = false;
+        await writes.WhenDone.WaitAsync(cancellationToken);
+
+        // No run starts during a write of its module, so the decision still holds when it is committed.
+        await writes.RunAsync(async () =>
+        {
+            var end = env.Clock() + ExitTimeout;
+            do
+            {
+                await Task.Delay(PollInterval, env.Time, cancellationToken);
+            }
+            while (!copies.IsMigrationUnfinished && MayWrite() && env.Clock() < end);
+
+            isLossless = copies.IsMigrationUnfinished || (!MayWrite() && copies.IsUnchangedSinceMigration());
+            if (isLossless)
+            {
+                await planner.CommitAsync(module, installation, extras, cancellationToken);
+            }
+        });
+        if (isLossless)
+        {
+            await plugins.FollowPackagesAsync(module, cancellationToken);
+        }
+
+        return isLossless;
+
+        bool MayWrite() =>
+            agent?.Runs.Loaded.Any(static run => run.Phase is > RunPhase.Fencing and not (RunPhase.Superseded or RunPhase.Killed)) == true;
     }
 
     /// <summary>Like <see cref="RestoreAsync"/>, for a record whose code may be older than the stored data.</summary>

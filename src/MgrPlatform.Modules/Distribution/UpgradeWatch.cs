@@ -241,14 +241,19 @@ internal sealed partial class UpgradeWatch(
         var copy = data.IsDowngrade && plugin.Problem is null && copies.BeforeMigration?.StoreVersion <= data.To
             ? copies.BeforeMigration
             : null;
+        copy = copy is not null && await IsWholeAsync(copies, copy) ? copy : null;
+        var restored = new Installation(Installation.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack)
+        {
+            PreviousOptions = entry.Watch.OlderOptions,
+        };
+        var extras = new PackageExtras(record.PreviousOptions, copy);
 
         // Only an operator may give up what the new version has stored since its migration.
-        var isLossless = copy is not null && (copies.IsMigrationUnfinished || copies.IsUnchangedSinceMigration());
-        if (data.Conflict is { } conflict && !(isLossless && await IsWholeAsync(copies, copy!)))
+        if (data.Conflict is { } conflict && (copy is null || !await changes.TryRestoreCopyAsync(module, restored, extras, stopping)))
         {
             await KeepAsync(module, record);
             var cause = plugin.Problem is null ? conflict : $"this manager cannot read the store_version of {previous.Version}";
-            var remedy = copy is not null && !isLossless
+            var remedy = copy is not null
                 ? $"--restore-data', which sets aside what {entry.Version} has stored since its migration"
                 : $"--force' if {previous.Version} can read the data";
             var news = env.Options.Hints.Adapt(
@@ -257,17 +262,8 @@ internal sealed partial class UpgradeWatch(
             return new CommandException(Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{news}");
         }
 
-        var restored = new Installation(Installation.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack)
-        {
-            PreviousOptions = entry.Watch.OlderOptions,
-        };
-        var extras = new PackageExtras(record.PreviousOptions, copy);
         string? leftovers = null;
-        if (copy is not null)
-        {
-            await changes.RestoreAsync(module, restored, extras, stopping);
-        }
-        else
+        if (copy is null)
         {
             // If a migration begins just now, this throws and keeps the watch, whose next attempt finds the copy.
             leftovers = DescribeLeftovers(entry); // Before the restored code writes keys of its own.

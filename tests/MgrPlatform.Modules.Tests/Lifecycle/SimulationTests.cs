@@ -35,6 +35,7 @@ public sealed class SimulationTests
     [InlineData("58")] // A command for a job arrives during a purge.
     [InlineData("1240033")] // A module fails while 'module wait' waits for the monitors.
     [InlineData("1240176")] // An upgrade fails on imported data that was partly migrated, and so has no copy yet.
+    [InlineData("1242008")] // A command writes while the watch decides to restore the copy.
     public async Task A_seed_with_a_rare_order_of_events_passes(string seed) =>
         Assert.EndsWith("of which 0 failed\n", await SimulateAsync(seed, "1"), StringComparison.Ordinal);
 
