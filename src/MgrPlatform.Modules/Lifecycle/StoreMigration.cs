@@ -13,7 +13,7 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// </summary>
 internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
 {
-    /// <returns>Whether the module's step has run.</returns>
+    /// <returns>Whether a migration was due, so that the module has to be loaded again.</returns>
     /// <exception cref="ModuleCallException">The step or a write has failed.</exception>
     public async Task<bool> RunIfDueAsync(ModuleRun run)
     {
@@ -27,6 +27,14 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
         {
             Copy = await CopyIfNeededAsync(run, copies),
         };
+
+        // An older package may have been installed while the copy was made, and could not start on the converted data.
+        if (run.Calls!.Agent.Plugin is { Problem: null } next && next.Folder != run.Plugin.Folder
+            && StoreVersionRecord.VersionOf(next) < migrated.Version && !run.IsDebugged)
+        {
+            return true;
+        }
+
         log.Write(LogLevel.Information, ModuleLog.HostSource, $"migrating its stored data from version {from} to {migrated.Version}");
         await StoreAsync(run, migrated with { MigratingFrom = from });
         RestoreDroppedKeys(run);
