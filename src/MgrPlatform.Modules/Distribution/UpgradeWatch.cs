@@ -157,7 +157,7 @@ internal sealed partial class UpgradeWatch(
             var isHeldBack = agent is not null && features.BackgroundWork.Exists(work => work.IsHeldBack(agent));
             var now = env.Clock();
             var isServing = readiness.ServingFor is not null && !isHeldBack;
-            end = readiness.IsChangingData ? now + StartTimeout + duration : end; // A step that makes no progress fails by itself.
+            end = readiness.IsChangingData ? now + StartTimeout + duration : end; // A step that makes no progress has its own timeout.
             since = isServing || !env.Backend.EnabledModules.Contains(entry.Module) ? since ?? now : null;
             if (now - since >= duration)
             {

@@ -48,7 +48,7 @@ internal sealed class RetryTimer(RestartBudget budget, List<ModuleEffect> effect
         return isArmed;
     }
 
-    /// <summary>The host cannot recognize every obstacle, such as a nearly full disk, so no module is given up for good.</summary>
+    /// <summary>The host cannot recognize every obstacle, such as a nearly full disk, so a failed module is always retried.</summary>
     public void ArmFailed(string reason)
     {
         Failure = reason;
