@@ -66,6 +66,9 @@ public sealed class Cluster
     /// <summary>Null unless <see cref="SimulationOptions.IsSlow"/>.</summary>
     public SlowHardware? Hardware { get; }
 
+    /// <summary>Null in runs whose members go on working during a sync.</summary>
+    public Func<MemberProcess, TimeSpan>? SyncTime => Hardware is { } hardware ? hardware.SyncTime : _options.SyncTime;
+
     public QuorumMap SeedMap { get; }
 
     public IReadOnlyList<MemberProcess> Members => _members;
@@ -144,13 +147,13 @@ public sealed class Cluster
     /// How long a pause between two commits lets all members read. These clients write so seldom that only a long one lets a majority
     /// commit alone, as under load.
     /// </summary>
-    private TimeSpan PauseOf(ulong seed) => TimeSpan.FromMilliseconds(seed % 2 == 0 && !_options.IsSlow ? 2000 : 5);
+    private TimeSpan PauseOf(ulong seed) => TimeSpan.FromMilliseconds(seed % 2 == 0 && SyncTime is null ? 2000 : 5);
 
     /// <summary>Small numbers, so that trims and syncs happen within minutes; of a young cluster more has to be copied at once.</summary>
     private QuorumOptions ChooseOptions()
     {
         var kept = _random.Pick<int>(_options.AreFaultsAimed ? [5, 20, 50, Young] : [5, 20, 50]);
-        return ChooseOptions(kept, kept == Young || _options.IsSlow ? 100 : 1);
+        return ChooseOptions(kept, kept == Young || SyncTime is not null ? 100 : 1);
     }
 
     private QuorumOptions ChooseOptions(int kept, int chunk) => new()
@@ -162,7 +165,7 @@ public sealed class Cluster
         PaxosMaxJoinDrift = (ulong)_random.Pick([3, 10]),
         SyncMaxPayloadKeys = chunk * _random.Pick([2, 5, 30]),
         SyncMaxPayloadSize = chunk * _random.Pick([64, 4096]),
-        SyncTimeout = TimeSpan.FromSeconds(_options.IsSlow ? 10 : 3),
+        SyncTimeout = TimeSpan.FromSeconds(SyncTime is null ? 3 : 10),
         LargeValueSize = kept == 20 ? int.MaxValue : 0, // Commits without their value, and with it as for a peon of an older release.
         EmitFailpoints = true,
     };

@@ -19,6 +19,7 @@ public static class Program
         --slow                on slow disks and links
         --cuts                checks progress during cut links; each seed takes the next pattern (by default all)
         --unstable            checks progress during a flapping link, a restart loop or a full disk
+        --bad-disks           checks progress while a minority has slow, hanging or intermittently slow disks
         --stop                at the first seed that is broken
         --trace               tells all that happens
         """;
@@ -49,12 +50,17 @@ public static class Program
         {
             var patterns = Scenario.EnumerateCuts();
             var count = Number(arguments, "--seeds", patterns.Count);
-            return CheckProgress(first, count, options, seed => patterns[(int)(seed % (ulong)patterns.Count)]);
+            return CheckProgress(first, count, seed => ProgressCheck.Run(patterns[(int)(seed % (ulong)patterns.Count)], seed, options));
         }
 
         if (arguments.Contains("--unstable"))
         {
-            return CheckProgress(first, seeds, options, Scenario.DrawUnstable);
+            return CheckProgress(first, seeds, seed => ProgressCheck.Run(Scenario.DrawUnstable(seed), seed, options));
+        }
+
+        if (arguments.Contains("--bad-disks"))
+        {
+            return CheckProgress(first, seeds, seed => BadDiskCheck.Run(Scenario.DrawBadDisks(seed), seed, options));
         }
 
         return Word(arguments, "--bug") switch
@@ -127,12 +133,12 @@ public static class Program
         return broken.Count + quiet.Count == 0 ? 0 : 1;
     }
 
-    private static int CheckProgress(ulong first, int seeds, SimulationOptions options, Func<ulong, Scenario> choose)
+    private static int CheckProgress(ulong first, int seeds, Func<ulong, string?> findViolation)
     {
         var broken = 0;
         for (var seed = first; seed < first + (ulong)seeds; seed++)
         {
-            if (ProgressCheck.Run(choose(seed), seed, options) is { } violation)
+            if (findViolation(seed) is { } violation)
             {
                 broken++;
                 Console.WriteLine(violation);

@@ -1,5 +1,6 @@
 using MgrPlatform.Simulation.Bugs;
 using MgrPlatform.Simulation.LastingFaults;
+using MgrPlatform.Simulation.Members;
 
 namespace MgrPlatform.Simulation;
 
@@ -26,6 +27,9 @@ public sealed record SimulationOptions
 
     /// <summary>Whether the seed also chooses slow disks and links, which are never repaired.</summary>
     public bool IsSlow { get; init; }
+
+    /// <summary>If set, it chooses the length of each sync, and a sync blocks its member as in the daemon.</summary>
+    public Func<MemberProcess, TimeSpan>? SyncTime { get; init; }
 
     /// <summary>What a seed must have borne to count: 20 faults in five minutes, and as many for each minute otherwise.</summary>
     public int MinFaults => (int)(Duration.TotalMinutes * 4);

@@ -14,6 +14,8 @@ public sealed record Scenario(ClusterLayout Layout, IReadOnlyList<(int From, int
     /// <summary>The other end of the flapping link.</summary>
     public int Peer { get; init; }
 
+    public IReadOnlyList<BadDisk> BadDisks { get; init; } = [];
+
     /// <summary>Whether a monitor can always talk both ways with a majority. A disallowed one counts, as it leads if it must.</summary>
     public bool AllowsQuorum => Ranks.Any(rank => ReachesMajority(rank, Ranks));
 
@@ -47,9 +49,8 @@ public sealed record Scenario(ClusterLayout Layout, IReadOnlyList<(int From, int
         var random = new Randomness(seed).Fork();
         while (true)
         {
-            var size = random.Pick([3, 3, 4, 5, 5, 7]);
-            var disallowed = Enumerable.Range(0, size).Where(_ => random.Chance(0.15)).Take(size - 1).Select(ClusterLayout.NameOf);
-            var layout = new ClusterLayout(size, random.Chance(0.5), [.. disallowed]);
+            var layout = DrawLayout(random);
+            var size = layout.Size;
             var cutChance = random.Pick([0, 0.1, 0.25]);
             var victim = random.Below(size);
             var scenario = new Scenario(layout, [.. BothWays(Links(size)).Where(_ => random.Chance(cutChance))])
@@ -59,6 +60,28 @@ public sealed record Scenario(ClusterLayout Layout, IReadOnlyList<(int From, int
                 Peer = (victim + 1 + random.Below(size - 1)) % size,
             };
             if (scenario.AllowsQuorum)
+            {
+                return scenario;
+            }
+        }
+    }
+
+    /// <summary>Draws bad disks for a minority, and some cuts that leave a majority with good disks and links.</summary>
+    public static Scenario DrawBadDisks(ulong seed)
+    {
+        var random = new Randomness(seed).Fork();
+        while (true)
+        {
+            var layout = DrawLayout(random);
+            var cutChance = random.Pick([0, 0, 0, 0.15]);
+            var draws = Enumerable.Range(0, 1 + random.Below((layout.Size - 1) / 2));
+            var bad = draws.Select(_ => random.Chance(0.3) ? 0 : random.Below(layout.Size)).Distinct().ToList();
+            var scenario = new Scenario(layout, [.. BothWays(Links(layout.Size)).Where(_ => random.Chance(cutChance))])
+            {
+                BadDisks = [.. bad.Select(rank => BadDisk.Draw(rank, random))],
+            };
+            var good = scenario.Ranks.Except(bad).ToList();
+            if (good.Exists(rank => scenario.ReachesMajority(rank, good)))
             {
                 return scenario;
             }
@@ -79,7 +102,14 @@ public sealed record Scenario(ClusterLayout Layout, IReadOnlyList<(int From, int
             Instability.FlappingLink => $", {Instability} {ClusterLayout.NameOf(Victim)}-{ClusterLayout.NameOf(Peer)}",
             _ => $", {Instability} {ClusterLayout.NameOf(Victim)}",
         };
-        return $"{Layout}, cuts [{cuts}]{unstable}";
+        return $"{Layout}, cuts [{cuts}]{unstable}{string.Concat(BadDisks.Select(static disk => $", disk {disk}"))}";
+    }
+
+    private static ClusterLayout DrawLayout(Randomness random)
+    {
+        var size = random.Pick([3, 3, 4, 5, 5, 7]);
+        var disallowed = Enumerable.Range(0, size).Where(_ => random.Chance(0.15)).Take(size - 1).Select(ClusterLayout.NameOf);
+        return new ClusterLayout(size, random.Chance(0.5), [.. disallowed]);
     }
 
     private bool Passes(int from, int to) => !Cuts.Contains((from, to)) && Instability switch

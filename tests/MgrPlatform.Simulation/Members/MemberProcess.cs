@@ -104,7 +104,7 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
         LastSeen = 0;
         PnSeen = 0;
         cluster.Checker.Restarts(this);
-        Disk = cluster.Hardware is { } hardware ? new BlockingDisk(this, cluster, () => hardware.SyncTime(this)) : null;
+        Disk = cluster.SyncTime is { } syncTime ? new BlockingDisk(this, cluster, () => syncTime(this)) : null;
         Member = cluster.CreateMember(this);
         cluster.Trace($"{Name} starts");
         Deliver(3, _life, life => life.Start(LocalTime));
