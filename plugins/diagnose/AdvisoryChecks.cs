@@ -1,13 +1,13 @@
 namespace MgrPlatform.Plugins.Diagnose;
 
-/// <summary>The health checks that name their own cause, and that are no symptom of an incident.</summary>
+/// <summary>The health checks that name their own cause. No analysis examines them, but they do not fail a diagnosis.</summary>
 internal static class AdvisoryChecks
 {
     /// <summary>Null for every other check.</summary>
     public static string? FindReason(string code) => code switch
     {
         "AUTH_INSECURE_GLOBAL_ID_RECLAIM" or "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED" or "DASHBOARD_DEBUG" =>
-            "It is a security risk, and does not affect I/O.",
+            "It reports a security risk.",
         "POOL_TOO_FEW_PGS" or "POOL_TOO_MANY_PGS" or "TOO_FEW_PGS" or "MANY_OBJECTS_PER_PG" or "POOL_PG_NUM_NOT_POWER_OF_TWO"
             or "TOO_MANY_PGS" or "POOL_TARGET_SIZE_BYTES_OVERCOMMITTED" or "POOL_HAS_TARGET_SIZE_BYTES_AND_RATIO" =>
             "It is advice on the number of PGs.",

@@ -4,7 +4,12 @@ namespace MgrPlatform.Plugins.Diagnose;
 
 /// <summary>A symptom whose cause is not known.</summary>
 /// <param name="Id">The code of its health check.</param>
-internal sealed record Symptom(string Id, string Message);
+/// <param name="IsExamined">False if no analysis has looked for its cause.</param>
+internal sealed record Symptom(string Id, string Message, bool IsExamined = true);
+
+/// <summary>Why a health check needs no finding.</summary>
+/// <param name="IsExamined">False for one of the <see cref="AdvisoryChecks"/>, which no test has ruled out.</param>
+internal sealed record Dismissal(string Reason, bool IsExamined = true);
 
 /// <summary>Active PGs whose OSDs do not respond to each other, and the symptom that lists them as unexplained.</summary>
 internal sealed record LaggyPgs(Symptom Symptom, IReadOnlyList<int[]> ActingSets);
@@ -15,6 +20,9 @@ internal sealed record SkippedAnalysis(string Id, string Reason);
 /// <summary>The results of one run, to which the analyses add.</summary>
 internal sealed class Diagnosis
 {
+    /// <summary>By health check or OSD flag, the test that has ruled it out.</summary>
+    private readonly Dictionary<string, string> _tests = [];
+
     public List<Finding> Findings { get; } = [];
 
     public List<Symptom> Unexplained { get; } = [];
@@ -24,8 +32,8 @@ internal sealed class Diagnosis
 
     public List<SkippedAnalysis> Skipped { get; } = [];
 
-    /// <summary>By code, why a health check needs no finding.</summary>
-    public Dictionary<string, string> Dismissed { get; } = [];
+    /// <summary>By the code of the health check. <see cref="AccountForHealthChecks"/> fills it.</summary>
+    public Dictionary<string, Dismissal> Dismissed { get; } = [];
 
     /// <summary>The IDs of the analyses that ran to their end.</summary>
     public List<string> Examined { get; } = [];
@@ -43,31 +51,37 @@ internal sealed class Diagnosis
     public HealthReport? Health { get; set; }
 
     /// <summary>It has no effect on a check that is not raised, that a finding explains, or that is listed as unexplained.</summary>
-    /// <param name="reason">A full sentence.</param>
-    public void Dismiss(string reason, params IEnumerable<string> codes)
+    /// <param name="test">What was tested, and the result, as a full sentence.</param>
+    /// <param name="names">The codes of health checks, or the names of OSD flags.</param>
+    public void RuleOut(string test, params IEnumerable<string> names)
     {
-        foreach (var code in codes)
+        foreach (var name in names)
         {
-            Dismissed.TryAdd(code, reason);
+            _tests.TryAdd(name, test);
         }
     }
 
-    /// <summary>Afterwards, every unmuted health check is explained, dismissed or unexplained, whatever its code.</summary>
+    /// <summary>An unmuted health check or OSD flag that is neither explained nor ruled out is listed as not examined.</summary>
     public void AccountForHealthChecks()
     {
-        var covered = Findings.SelectMany(static finding => finding.Explains).Concat(Unexplained.Select(static symptom => symptom.Id));
-        var open = (Health is null ? [] : DiagnosisJson.Checks(Health)).ExceptBy(covered, static check => check.Key).ToList();
-        var reasons = Dismissed.ToDictionary();
-        Dismissed.Clear();
-        foreach (var (code, check) in open)
+        var checks = Health is null ? [] : DiagnosisJson.Checks(Health);
+        foreach (var (code, check) in checks.ExceptBy(Unexplained.Select(static symptom => symptom.Id), static check => check.Key))
         {
-            if ((reasons.GetValueOrDefault(code) ?? AdvisoryChecks.FindReason(code)) is { } reason)
+            if (Pgs.FlagTests.FlagsOf(code, check) is [_, ..] flags)
             {
-                Dismissed[code] = reason;
+                AccountForFlags(code, flags);
+            }
+            else if (Findings.Exists(finding => finding.Explains.Contains(code)))
+            {
+                continue;
+            }
+            else if ((_tests.GetValueOrDefault(code) ?? AdvisoryChecks.FindReason(code)) is { } reason)
+            {
+                Dismissed[code] = new Dismissal(reason, _tests.ContainsKey(code));
             }
             else
             {
-                Unexplained.Add(new Symptom(code, check.Summary.Message));
+                Unexplained.Add(new Symptom(code, check.Summary.Message, IsExamined: false));
             }
         }
     }
@@ -85,5 +99,26 @@ internal sealed class Diagnosis
             .ToList();
         Findings.Clear();
         Findings.AddRange(sorted);
+    }
+
+    /// <summary>One health check lists all flags, so a finding that names one of them does not explain the others.</summary>
+    private void AccountForFlags(string code, List<string> flags)
+    {
+        foreach (var (index, finding) in Findings.Index().Where(entry => entry.Item.Flags.Any(flags.Contains)).ToList())
+        {
+            Findings[index] = finding with { Explains = [.. finding.Explains.Union([code])] };
+        }
+
+        var ruledOut = flags.Except(Findings.SelectMany(static finding => finding.Flags)).ToLookup(_tests.ContainsKey);
+        var tests = string.Join(' ', ruledOut[true].Select(flag => $"For {flag}: {_tests[flag]}"));
+        if (ruledOut.Contains(false))
+        {
+            var message = $"No test has ruled out the {Wording.Named("flag", ruledOut[false])}. {tests}";
+            Unexplained.Add(new Symptom(code, message.TrimEnd(), IsExamined: false));
+        }
+        else if (tests.Length > 0)
+        {
+            Dismissed[code] = new Dismissal(tests);
+        }
     }
 }

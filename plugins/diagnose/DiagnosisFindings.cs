@@ -7,6 +7,7 @@ namespace MgrPlatform.Plugins.Diagnose;
 internal static class DiagnosisFindings
 {
     private const int MaxShownOfKind = 5;
+    private const string BlindSpots = "Not examined: the clients' hosts, keys and caps, RBD locks, gateways, and most options.";
 
     /// <param name="showsAll">Whether to print every finding of a kind that has many.</param>
     public static ResultFindings Of(Diagnosis diagnosis, bool showsAll, string? failOn = null)
@@ -21,11 +22,11 @@ internal static class DiagnosisFindings
             Context = [.. checks.Select(static check => $"  {check.Key}: {check.Value.Summary.Message}")],
             Items = ToItems([.. diagnosis.Findings.Except<Finding>(hidden, ReferenceEqualityComparer.Instance)], separator: " &&\n"),
             Sections = [new() { Title = "Notes", Lines = Notes(diagnosis, hidden) }],
-            Summary = [Summary(diagnosis), Scope(diagnosis)],
+            Summary = [Summary(diagnosis), Scope(diagnosis), .. CountCauses(diagnosis) == 0 ? (string[])[BlindSpots] : []],
             Incomplete = diagnosis switch
             {
                 { Skipped: [var skipped, ..] } => $"Skipped {skipped.Id}: {skipped.Reason}",
-                { Unexplained: [var symptom, ..] } => $"The cause of {symptom.Id} is not known.",
+                { Unexplained: [_, ..] } => $"The cause of {Wording.List(UnexplainedChecks(diagnosis))} is not known.",
                 _ => null,
             },
             FailOn = failOn,
@@ -72,16 +73,17 @@ internal static class DiagnosisFindings
         Harm.BlockedIo => "blocked I/O",
         Harm.LostRedundancy => "lost redundancy",
         Harm.Slowness => "slowness",
+        _ when finding.Id is "RECENT_CHANGE" or "UPGRADE_UNFINISHED" or "CLIENT_LIMIT" or "FS_POOL_TAG" => "possibly related",
         _ => finding.HasTemporaryHarm ? "probably temporary" : "no fault",
     };
 
     public static string Summary(Diagnosis diagnosis)
     {
-        var causes = diagnosis.Findings.Count(static finding => finding.Harm != Harm.None && finding.Id != Pgs.RemainingPgs.InactiveId);
+        var causes = CountCauses(diagnosis);
         var summary = causes > 0 ? $"Found {Wording.Count(causes, "cause")}." : "Found no cause.";
         if (diagnosis.Unexplained.Count > 0)
         {
-            summary += $" The cause of {Wording.Count(diagnosis.Unexplained.Count, "symptom")} is not known.";
+            summary += $" The cause of {Wording.Count(UnexplainedChecks(diagnosis).Count(), "symptom")} is not known.";
         }
 
         if (diagnosis.Skipped.Count > 0)
@@ -97,6 +99,15 @@ internal static class DiagnosisFindings
     public static IEnumerable<string> Details(Diagnosis diagnosis, string code) =>
         diagnosis.HostsOf(code).Select(static host => $"On host {host.Key}: {string.Join(", ", host)}").Concat(diagnosis.DetailsOf(code));
 
+    private static int CountCauses(Diagnosis diagnosis) =>
+        diagnosis.Findings.Count(static finding => finding.Harm != Harm.None && finding.Id != Pgs.RemainingPgs.InactiveId);
+
+    private static IEnumerable<string> UnexplainedChecks(Diagnosis diagnosis) =>
+        diagnosis.Unexplained.Select(static symptom => symptom.Id).Distinct();
+
+    private static string Line(string label, bool isExamined, IEnumerable<string> codes, string text) =>
+        $"{(isExamined ? label : "NOT EXAMINED")} {string.Join(", ", codes)}: {text}";
+
     private static IEnumerable<string> Indent(IEnumerable<string> lines) =>
         lines.Select(static line => $"  {line.ReplaceLineEndings(" ")}");
 
@@ -105,8 +116,8 @@ internal static class DiagnosisFindings
         .. hidden.CountBy(static finding => finding.Id)
             .Select(static kind => $"... and {kind.Value:N0} more of {kind.Key}; '-f json' lists all"),
         .. diagnosis.Dismissed.GroupBy(static check => check.Value, static check => check.Key)
-            .SelectMany(group => Indent(diagnosis.DetailsOf(group)).Prepend($"DISMISSED {string.Join(", ", group)}: {group.Key}")),
-        .. diagnosis.Unexplained.GroupBy(static symptom => symptom.Id, static symptom => $"UNEXPLAINED {symptom.Id}: {symptom.Message}")
+            .SelectMany(same => Indent(diagnosis.DetailsOf(same)).Prepend(Line("DISMISSED", same.Key.IsExamined, same, same.Key.Reason))),
+        .. diagnosis.Unexplained.GroupBy(static one => one.Id, static one => Line("UNEXPLAINED", one.IsExamined, [one.Id], one.Message))
             .SelectMany(group => group.Concat(Indent(Details(diagnosis, group.Key)))),
         .. diagnosis.Health?.Checks.Where(static check => check.Value.Muted)
             .Select(static check => $"MUTED {check.Key}: {check.Value.Summary.Message}") ?? [],

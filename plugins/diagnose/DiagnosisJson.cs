@@ -13,11 +13,13 @@ internal static class DiagnosisJson
         {
             ["id"] = entry.Id,
             ["message"] = entry.Message,
+            ["examined"] = entry.IsExamined,
             ["hosts"] = Array(
                 diagnosis.HostsOf(entry.Id),
                 static host => new JsonObject { ["host"] = host.Key, ["daemons"] = Array(host, static name => name) }),
         }),
-        ["dismissed"] = Array(diagnosis.Dismissed, static entry => new JsonObject { ["id"] = entry.Key, ["reason"] = entry.Value }),
+        ["dismissed"] = Array(diagnosis.Dismissed, static entry =>
+            new JsonObject { ["id"] = entry.Key, ["reason"] = entry.Value.Reason, ["examined"] = entry.Value.IsExamined }),
         ["examined"] = Array(diagnosis.Examined, static id => id),
         ["skipped"] = Array(diagnosis.Skipped, static entry => new JsonObject { ["id"] = entry.Id, ["reason"] = entry.Reason }),
         ["health"] = diagnosis.Health is { } health ? Format(health) : null,

@@ -23,7 +23,8 @@ internal static class DiagnosisTable
         List<Row> rows =
         [
             .. DiagnosisFindings.ToItems(findings, " && ").Select(static item => new Row(item.Title!, item.Severity, item.Text, item)),
-            .. symptoms.Select(symptom => OfCheck(symptom.Id, $"The cause of {symptom.Id} is not known", "warning", symptom.Message)),
+            .. symptoms.Select(symptom =>
+                OfCheck(symptom.Id, symptom.IsExamined ? $"The cause of {symptom.Id} is not known" : null, "warning", symptom.Message)),
             .. diagnosis.Skipped.GroupBy(static skipped => skipped.Reason, static skipped => skipped.Id)
                 .Select(static group => new Row($"Skipped: {string.Join(", ", group)}", "info", group.Key)),
         ];
@@ -37,11 +38,13 @@ internal static class DiagnosisTable
             rows.Add(new Row(DiagnosisFindings.Summary(diagnosis), "ok", DiagnosisFindings.Scope(diagnosis)));
         }
 
-        var dismissed = diagnosis.Dismissed.Where(check => healthCheck is null || check.Key == healthCheck);
-        return [.. rows, .. dismissed.Select(check => OfCheck(check.Key, $"Dismissed: {check.Key}", "info", check.Value))];
+        var dismissed = diagnosis.Dismissed.Where(check => healthCheck is null || check.Key == healthCheck)
+            .Select(check => OfCheck(check.Key, check.Value.IsExamined ? $"Dismissed: {check.Key}" : null, "info", check.Value.Reason));
+        return [.. rows, .. dismissed];
 
-        Row OfCheck(string code, string heading, string severity, string reason) =>
-            new(heading, severity, reason, Details: string.Join("; ", DiagnosisFindings.Details(diagnosis, code)));
+        Row OfCheck(string code, string? heading, string severity, string reason) =>
+            new(heading ?? $"Not examined: {code}", severity, reason,
+                Details: string.Join("; ", DiagnosisFindings.Details(diagnosis, code)));
     }
 
     internal sealed record Row(string Heading, string Severity, string Reason, ResultFinding? Finding = null, string? Details = null);

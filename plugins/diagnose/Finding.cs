@@ -41,6 +41,9 @@ internal sealed record Finding(string Id, Harm Harm, string Subject, string Caus
     /// <summary>The codes of the health checks that this cause explains.</summary>
     public IReadOnlyCollection<string> Explains { get; init; } = [];
 
+    /// <summary>The OSD flags that are part of this cause, such as <c>noout</c>.</summary>
+    public IReadOnlyCollection<string> Flags { get; init; } = [];
+
     /// <summary>The OSDs and pools of the PGs that it blocks. It explains no other slow requests.</summary>
     public IReadOnlySet<(int Osd, string Pool)> Blocks { get; init; } = new HashSet<(int, string)>();
 

@@ -44,6 +44,10 @@ internal static class Wording
         _ => Count((long)Math.Round(time.TotalDays), "day"),
     };
 
+    /// <summary>All advice to wait is worded here, so that it has an end.</summary>
+    public static string Wait(TimeSpan limit, string condition, string action) =>
+        $"Wait up to {Duration(limit)}. If {condition} by then, {action}.";
+
     /// <summary>The clock of a daemon can be ahead.</summary>
     public static string Ago(DateTimeOffset time, DateTimeOffset now) => $"{Duration(now > time ? now - time : TimeSpan.Zero)} ago";
 

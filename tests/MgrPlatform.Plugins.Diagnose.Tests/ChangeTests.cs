@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MgrPlatform.Plugins.Diagnose.Changes;
 using MgrPlatform.Plugins.Diagnose.Pgs;
 
@@ -25,7 +26,43 @@ public sealed class ChangeTests
 
         var shown = ChangeAnalysis.DescribeCommands([.. audit], onset: start.AddSeconds(3), start.AddSeconds(9));
 
-        Assert.Equal(["c8", "c7", "c6", "c3", "c2", "c1"], shown.Select(static line => line.Split('\'')[1]));
+        Assert.Equal(["c8", "c7", "c6", "c3", "c2", "c1"], shown.SkipLast(1).Select(static line => line.Split('\'')[1]));
+        Assert.Equal("This list omits 3 other commands of that time.", shown.Last());
+    }
+
+    [Theory]
+    [InlineData("osd/osd_recovery_sleep", "30", "set to '30'")]
+    [InlineData("osd/host:h1/osd_scrub_during_recovery", "true", "set to 'true'")]
+    [InlineData("osd/osd_recovery_sleep", null, "removed")]
+    [InlineData("global/osd_op_queue", "wpq", "set")]
+    [InlineData("mgr/mgr/door/mon_pin", "1234", "set")]
+    [InlineData("client.rgw/rgw_keystone_admin_password", "1234", "set")]
+    public void A_changed_option_is_shown_with_its_value_only_if_that_cannot_be_a_secret(string name, string? value, string expected)
+    {
+        var change = new JsonObject { ["name"] = name, ["previous_value"] = "old" };
+        if (value is not null)
+        {
+            change["new_value"] = value;
+        }
+
+        var log = JsonElement.Parse($$"""[{"timestamp": "1970-01-01T00:00:00.000000+0000", "changes": [{{change}}]}]""");
+
+        Assert.Equal([($"The option {name} was {expected}", DateTimeOffset.UnixEpoch)], OptionChanges.Read(log));
+    }
+
+    [Fact]
+    public async Task The_list_of_changes_names_the_sources_that_it_lacks()
+    {
+        var cluster = new Monitors.DaemonCluster { OtherReply = PluginSdk.CommandReply.Failure(13, "access denied") };
+        var message = "entity='client.a' cmd=\"prefix\":\"mgr fail\"";
+        cluster.Replies["log last"] = JsonSerializer.Serialize(new[] { new { stamp = Monitors.DaemonCluster.Ago(30), message } });
+        cluster.Raise("NEW");
+
+        Assert.Equal("RECENT_CHANGE cluster; ?NEW", await cluster.RunAsync(new ChangeAnalysis()));
+        Assert.StartsWith(
+            "The list is incomplete. It lacks options ('config log' was refused), commands from more than 30 seconds ago, ",
+            cluster.Diagnosis.Findings[0].Evidence[^1],
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -20,6 +20,18 @@ public sealed class CrashTests
         Assert.Empty(Explain(crashes, Now.AddDays(2)));
     }
 
+    [Fact]
+    public void The_crash_of_a_module_is_named_and_not_dismissed()
+    {
+        var list = JsonElement.Parse("""[{"crash_id": "c", "timestamp": "2026-12-30T09:30:00Z", "mgr_module": "m"}]""");
+        var diagnosis = new Diagnosis();
+
+        CrashAnalysis.Explain(Crash.ReadNew(list), [], Now, diagnosis);
+
+        var symptom = Assert.Single(diagnosis.Unexplained);
+        Assert.Equal(new("RECENT_CRASH", "The manager module m crashed, last 30 minutes ago. See 'ceph crash info c'."), symptom);
+    }
+
     private static List<string> Explain(string[] crashes, DateTimeOffset now)
     {
         var list = JsonSerializer.SerializeToElement(crashes.Select(static crash => crash.Split(' ')).Select(static (words, id) => new

@@ -23,7 +23,7 @@ public sealed class DiagnosisFindingsTests
         Assert.Equal(
             [("critical", "DOWN a (blocked I/O)", "It is down.", "ceph -s"), ("warning", "SLOW osd.1 (slowness)", "It is slow.", null)],
             findings.Items.Select(static item => (item.Severity, item.Title, item.Text, item.Fix)));
-        Assert.Equal(["UNEXPLAINED B: bad", "MUTED C: bad"], findings.Sections[0].Lines);
+        Assert.Equal(["NOT EXAMINED B: bad", "MUTED C: bad"], findings.Sections[0].Lines);
         Assert.Equal(["Found 2 causes. The cause of 1 symptom is not known.", "Examined: pgs."], findings.Summary);
         Assert.Equal("The cause of B is not known.", findings.Incomplete);
     }
@@ -41,8 +41,9 @@ public sealed class DiagnosisFindingsTests
 
         Assert.Equal(
             [
-                "DISMISSED POOL_NO_REDUNDANCY: It reports a setting, and not a failure.", "  pool 'p' has no replicas",
-                "UNEXPLAINED NEW: NEW", "  On host h1: osd.1, osd.10", "  On host h0: osd.0", .. details.Select(static line => $"  {line}"),
+                "NOT EXAMINED POOL_NO_REDUNDANCY: It reports a setting, and not a failure.", "  pool 'p' has no replicas",
+                "NOT EXAMINED NEW: NEW", "  On host h1: osd.1, osd.10", "  On host h0: osd.0",
+                .. details.Select(static line => $"  {line}"),
             ],
             DiagnosisFindings.Of(cluster.Diagnosis, showsAll: false).Sections[0].Lines);
         var json = DiagnosisJson.Format(cluster.Diagnosis);
@@ -56,6 +57,7 @@ public sealed class DiagnosisFindingsTests
     {
         var diagnosis = new Diagnosis();
         Assert.Equal("Found no fault.", DiagnosisFindings.Summary(diagnosis));
+        Assert.StartsWith("Not examined: ", DiagnosisFindings.Of(diagnosis, showsAll: false).Summary[^1], StringComparison.Ordinal);
 
         diagnosis.Skipped.Add(new SkippedAnalysis("pgs", "no data"));
         Assert.Equal("Found no cause. The diagnosis is incomplete.", DiagnosisFindings.Summary(diagnosis));

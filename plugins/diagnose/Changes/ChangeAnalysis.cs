@@ -1,4 +1,6 @@
+using System.Text.Json;
 using MgrPlatform.Plugins.Diagnose.Pgs;
+using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Plugins.Diagnose.Changes;
 
@@ -24,7 +26,7 @@ internal sealed class ChangeAnalysis : IAnalysis
         }
 
         diagnosis.AccountForHealthChecks();
-        var causes = diagnosis.Findings.FindAll(static finding => finding.Harm != Harm.None);
+        var causes = diagnosis.Findings.FindAll(static finding => finding.Harm != Harm.None || finding.HasTemporaryHarm);
         if (causes.Count + diagnosis.Unexplained.Count > 0 && await cluster.IsLiveAsync())
         {
             var codes = causes.MinBy(static finding => finding.Harm)?.Explains ?? diagnosis.Unexplained.Select(static entry => entry.Id);
@@ -57,15 +59,24 @@ internal sealed class ChangeAnalysis : IAnalysis
         return codes.Min(code => raised.FindLast(line => line.Message.EndsWith($"({code})", StringComparison.Ordinal))?.Time);
     }
 
-    /// <summary>Later commands count too, because a restart or an older fault can have raised the same health check first.</summary>
-    public static IEnumerable<string> DescribeCommands(List<LogLine> audit, DateTimeOffset onset, DateTimeOffset now) => audit
-        .Where(line => line.Time > onset - Window)
-        .Select(AuditedCommand.Parse)
-        .OfType<AuditedCommand>()
-        .Reverse()
-        .GroupBy(command => command.Time > onset)
-        .SelectMany(static commands => commands.DistinctBy(static command => command.Text).Take(MaxShown))
-        .Select(command => $"{command.Client} sent '{command.Text}' {Wording.Ago(command.Time, now)}.");
+    public static IEnumerable<string> DescribeCommands(List<LogLine> audit, DateTimeOffset onset, DateTimeOffset now)
+    {
+        var commands = audit.Select(AuditedCommand.Parse).OfType<AuditedCommand>().Reverse();
+        return Describe(commands.Select(static one => ($"{one.Client} sent '{one.Text}'", one.Time)), "other command", onset, now);
+    }
+
+    /// <summary>Later changes count too, because a restart or an older fault can have raised the same health check first.</summary>
+    /// <param name="changes">The newest comes first.</param>
+    private static IEnumerable<string> Describe(
+        IEnumerable<(string Text, DateTimeOffset Time)> changes, string noun, DateTimeOffset onset, DateTimeOffset now)
+    {
+        var groups = changes.Where(change => change.Time > onset - Window)
+            .GroupBy(change => change.Time > onset, static (_, group) => group.DistinctBy(static change => change.Text).ToList())
+            .ToList();
+        var shown = groups.SelectMany(static group => group.Take(MaxShown)).Select(one => $"{one.Text} {Wording.Ago(one.Time, now)}.");
+        var hidden = groups.Sum(static group => group.Skip(MaxShown).Count());
+        return hidden > 0 ? shown.Append($"This list omits {Wording.Count(hidden, noun)} of that time.") : shown;
+    }
 
     private static async Task ReportChangesAsync(ClusterData cluster, Diagnosis diagnosis, IEnumerable<string> codes)
     {
@@ -73,13 +84,23 @@ internal sealed class ChangeAnalysis : IAnalysis
         var log = await LogLines.ReadAsync(cluster);
         var onset = FindOnset(log, codes);
         var end = (onset ?? now) + LogDelay;
-        var commands = DescribeCommands(await LogLines.ReadAuditAsync(cluster), end, now);
-        List<string> evidence = [.. commands, .. await DescribeMapsAsync(cluster, end, now)];
+        var audit = await LogLines.ReadAuditAsync(cluster);
+        var history = await cluster.TryQueryAsync(CephTarget.Mon, new() { ["prefix"] = "config log", ["num"] = OptionChanges.MaxVersions });
+        var options = Describe(OptionChanges.Read(history), "other option", end, now);
+        List<string> evidence = [.. options, .. DescribeCommands(audit, end, now), .. await DescribeMapsAsync(cluster, end, now)];
         if (evidence.Count == 0)
         {
             return;
         }
 
+        string?[] gaps =
+        [
+            history.ValueKind == JsonValueKind.Array ? null : "options ('config log' was refused)",
+            audit is [var oldest, ..] ? oldest.Time > end - Window ? $"commands from more than {Wording.Ago(oldest.Time, now)}" : null
+                : "commands (the audit log is empty or was refused)",
+            "older changes", "changes made with 'ceph tell' or on the hosts",
+        ];
+        evidence.Add($"The list is incomplete. It lacks {Wording.List(gaps.OfType<string>())}.");
         var reach = log is [var first, ..] ? $", which starts {Wording.Ago(first.Time, now)}," : "";
         var status = onset is { } time
             ? $"The cluster was changed before or since the start of the symptoms, {Wording.Ago(time, now)}."

@@ -5,15 +5,18 @@ namespace MgrPlatform.Plugins.Diagnose.Crashes;
 /// <summary>An entry of <c>crash ls</c>. A member that the report lacks is empty.</summary>
 internal sealed record Crash(string Id, string Daemon, DateTimeOffset Time, string Signature, string Host, string Version)
 {
-    /// <summary>The newest comes first. An exception in a manager module is not a crash of the daemon.</summary>
+    /// <summary>The manager module that raised an exception. The daemon itself has not crashed then.</summary>
+    public string Module { get; init; } = "";
+
+    /// <summary>The newest comes first.</summary>
     public static List<Crash> ReadNew(JsonElement list) => [.. list.Items()
-        .Where(static entry => entry.Text("archived").Length == 0 && entry.Text("mgr_module").Length == 0)
+        .Where(static entry => entry.Text("archived").Length == 0)
         .Select(static entry => new Crash(
             entry.Text("crash_id"),
             entry.Text("entity_name", "unknown"),
             CephTime.Parse(entry.Text("timestamp")) ?? default,
             entry.Text("stack_sig"),
             entry.Text("utsname_hostname"),
-            entry.Text("ceph_version")))
+            entry.Text("ceph_version")) { Module = entry.Text("mgr_module") })
         .OrderByDescending(static crash => crash.Time)];
 }

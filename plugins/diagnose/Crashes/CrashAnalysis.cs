@@ -27,7 +27,8 @@ internal sealed class CrashAnalysis : IAnalysis
 
     public static void Explain(List<Crash> all, List<RunningVersion> versions, DateTimeOffset now, Diagnosis diagnosis)
     {
-        var recent = all.FindAll(crash => now - crash.Time < Window);
+        var ofModule = all.Where(crash => now - crash.Time < Window).ToLookup(static crash => crash.Module.Length > 0);
+        var recent = ofModule[false].ToList();
         var open = recent.ToList();
         foreach (var crashes in Shared(static crash => crash.Signature))
         {
@@ -56,13 +57,16 @@ internal sealed class CrashAnalysis : IAnalysis
             Report("DAEMON_CRASH_LOOP", crashes.Key, crashes, "again and again", "Read the backtrace and the log before the next restart.");
         }
 
-        if (open is [var newest, ..])
+        ListAsUnexplained(open, Wording.List(Daemons(open)));
+        var modules = ofModule[true].Select(static crash => crash.Module).Distinct();
+        ListAsUnexplained([.. ofModule[true]], $"The manager {Wording.Named("module", modules)}");
+        if (all is [var latest, ..])
         {
-            var message = $"{Wording.List(Daemons(open))} crashed, last {Wording.Ago(newest.Time, now)}. See '{Info(newest)}'.";
-            diagnosis.Unexplained.Add(new Symptom(Check, message));
+            diagnosis.RuleOut($"The newest crash report is from {Wording.Ago(latest.Time, now)}, which is more than a day.", Check);
         }
 
-        diagnosis.Dismiss("No daemon has a new crash report from the last 24 hours.", Check);
+        void ListAsUnexplained(List<Crash> crashes, string names) => diagnosis.Unexplained.AddRange(crashes.Take(1)
+            .Select(newest => new Symptom(Check, $"{names} crashed, last {Wording.Ago(newest.Time, now)}. See '{Info(newest)}'.")));
 
         List<IGrouping<string, Crash>> Shared(Func<Crash, string> key) =>
             [.. open.GroupBy(key).Where(static crashes => crashes.Key.Length > 0 && Daemons(crashes).Count > 1)];

@@ -4,7 +4,7 @@ namespace MgrPlatform.Plugins.Diagnose.FileSystems;
 
 /// <summary>An MDS that holds a rank.</summary>
 /// <param name="State">Such as <c>up:replay</c>.</param>
-internal sealed record Mds(string Id, int Rank, string State, DateTimeOffset? LaggySince)
+internal sealed record Mds(string Id, int Rank, string State, DateTimeOffset? LaggySince, string Gid)
 {
     public string Name => $"mds.{Id}";
 
@@ -38,7 +38,8 @@ internal sealed class FileSystem(JsonElement map)
         .. from entry in map.At("info").Members()
            let info = entry.Value
            where info.Text("state") != "up:standby-replay"
-           select new Mds(info.Text("name"), (int)info.Number("rank"), info.Text("state"), CephTime.Parse(info.Text("laggy_since"))),
+           let laggySince = CephTime.Parse(info.Text("laggy_since"))
+           select new Mds(info.Text("name"), (int)info.Number("rank"), info.Text("state"), laggySince, entry.Name),
     ];
 
     /// <summary>The standbys that it wants in addition to its standby-replay daemons.</summary>
@@ -51,4 +52,10 @@ internal sealed class FileSystem(JsonElement map)
     public bool LacksMds => Failed.Count > 0 || (Daemons.Count == 0 && Damaged.Count == 0);
 
     public string ClientsWait => $"Clients of file system {Name} wait.";
+
+    public static IEnumerable<FileSystem> AllIn(JsonElement fsMap) =>
+        fsMap.Items("filesystems").Select(static entry => new FileSystem(entry.At("mdsmap")));
+
+    /// <summary>Such as <c>fs:0</c>.</summary>
+    public string RoleOf(int rank) => $"{Name}:{rank}";
 }

@@ -9,11 +9,13 @@ internal sealed class FileSystemAnalysis : IAnalysis
     {
         var map = await cluster.GetAsync("fs_map");
         var standbys = map.Items("standbys").Count(static standby => standby.Text("laggy_since").Length == 0);
-        var systems = map.Items("filesystems").Select(static entry => new FileSystem(entry.At("mdsmap"))).ToList();
+        var systems = FileSystem.AllIn(map).ToList();
         var reports = new MdsReports(diagnosis);
         diagnosis.Findings.AddRange(systems.SelectMany(system => Ranks.Find(system, standbys, reports)));
+        var loops = await RestartLoops.FindAsync(cluster, map);
         foreach (var system in systems)
         {
+            diagnosis.Findings.AddRange(RestartLoops.Describe(system, loops));
             foreach (var mds in system.Daemons.Where(static mds => mds.LaggySince is null))
             {
                 if (await PoolWaits.FindAsync(cluster, diagnosis, system, mds, reports) is { } victim)
@@ -26,7 +28,8 @@ internal sealed class FileSystemAnalysis : IAnalysis
                 }
                 else if (!MdsRecovery.WaitsForOtherRank(system, mds))
                 {
-                    diagnosis.Findings.Add(await MdsRecovery.DescribeAsync(cluster, system, mds, reports));
+                    var isLoop = loops.ContainsKey(system.RoleOf(mds.Rank));
+                    diagnosis.Findings.Add(await MdsRecovery.DescribeAsync(cluster, system, mds, reports, isLoop));
                 }
             }
         }

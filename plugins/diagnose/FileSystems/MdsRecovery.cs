@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.RegularExpressions;
+using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Documents;
 
 namespace MgrPlatform.Plugins.Diagnose.FileSystems;
@@ -9,6 +11,9 @@ internal static partial class MdsRecovery
     /// <summary>It covers a beacon of the MDS and the monitors' next health report.</summary>
     public static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(12);
 
+    private const string DeadClients = "A dead client holds it up for mds_reconnect_timeout, and an NFS gateway for its session's "
+        + "timeout. Restart such a client. Evicting it also ends the wait, but loses the data that it has not written. ";
+
     private static readonly TimeSpan MaxTimeInState = TimeSpan.FromMinutes(5);
 
     /// <summary>The ranks pass these states together, so a missing or slower rank holds the others back.</summary>
@@ -17,7 +22,8 @@ internal static partial class MdsRecovery
         && (system.LacksMds || system.Damaged.Count > 0
             || system.Daemons.Exists(static other => other.LaggySince is not null || other.State is "up:replay" or "up:reconnect"));
 
-    public static async Task<Finding> DescribeAsync(ClusterData cluster, FileSystem system, Mds mds, MdsReports reports)
+    /// <param name="isLoop">Whether the rank's earlier takeovers have failed, so that waiting is no cure.</param>
+    public static async Task<Finding> DescribeAsync(ClusterData cluster, FileSystem system, Mds mds, MdsReports reports, bool isLoop)
     {
         var age = await cluster.GetNowAsync() - system.Modified;
         var evidence = reports.Of(mds, MdsReports.ReplayTime);
@@ -31,17 +37,44 @@ internal static partial class MdsRecovery
             ? "Its progress is not known."
             : $"Its position in the journal has {(advances.Value ? "" : "not ")}changed in {Wording.Duration(SampleInterval)}.");
         var isStuck = !advances ?? age > MaxTimeInState;
+        var waitsForClients = mds.State is "up:reconnect" or "up:clientreplay";
+        evidence.AddRange(waitsForClients ? await FindAbsentClientsAsync(cluster, mds) : []);
+        var check = waitsForClients ? "look for a dead client in its sessions" : "check its memory, its log and its status";
+        var advice = isStuck || isLoop ? $"To see what holds it up, {check}."
+            : advances is null ? Wording.Wait(MaxTimeInState - (age ?? TimeSpan.Zero), "it is still in this state", check)
+            : Wording.Wait(MaxTimeInState, "the replay has stopped advancing", check);
         var cause = $"{mds.Name} is taking over rank {mds.Rank}, and {(isStuck ? "seems to be stuck" : "is")} in the state {mds.State}.";
         return new Finding(isStuck ? "MDS_RECOVERY_STUCK" : "MDS_RECOVERING", Harm.BlockedIo, mds.Name, cause)
         {
             Evidence = evidence,
             Affects = system.ClientsWait,
-            Advice = (isStuck ? "Check its memory and its log. Its status, which needs the capability mds 'allow *', shows more." : "Wait.")
-                + " A restart begins the recovery again, and resetting the journal loses metadata.",
-            Fix = isStuck ? Wording.Ceph("tell", mds.Name, "status") : null,
+            Advice = $"{advice} {(waitsForClients ? DeadClients : "")}'ceph tell' needs the capability mds 'allow *'. "
+                + "A restart begins the recovery again, and resetting the journal loses metadata.",
+            Fix = waitsForClients ? Wording.Ceph("tell", mds.Name, "session", "ls")
+                : isStuck ? Wording.Ceph("tell", mds.Name, "status") : null,
             Link = FileSystem.Troubleshooting,
             Explains = ["FS_DEGRADED", .. reports.Explain(mds, MdsReports.ReplayTime, MdsReports.Trim, MdsReports.SlowRequest)],
         };
+    }
+
+    /// <summary>After the reconnect, Ceph still waits for the sessions with a timeout of their own that have not returned.</summary>
+    private static async Task<IEnumerable<string>> FindAbsentClientsAsync(ClusterData cluster, Mds mds)
+    {
+        try
+        {
+            var sessions = await cluster.QueryAsync(CephTarget.Mds(mds.Id), new() { ["prefix"] = "session ls" });
+            var isReconnect = mds.State == "up:reconnect";
+            var clients = from session in sessions.Items()
+                          let client = session.At("client_metadata")
+                          where isReconnect ? session.At("reconnecting").ValueKind == JsonValueKind.True : client.Text("timeout") != ""
+                          select $"client.{session.Text("id")} on {client.Text("hostname", "an unknown host")}";
+            var statement = isReconnect ? "It waits for the reconnect of" : "It may wait for a session with its own timeout:";
+            return clients.Any() ? [$"{statement} {Wording.List(clients)}."] : [];
+        }
+        catch (MissingDataException error)
+        {
+            return [$"Its clients were not examined: {error.Message.TrimEnd('.')}."];
+        }
     }
 
     /// <summary>Null if it is unknown. A read-only key sees the progress only in a health check, which Ceph 20 has introduced.</summary>

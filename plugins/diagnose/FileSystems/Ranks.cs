@@ -50,7 +50,7 @@ internal static class Ranks
             Affects = system.ClientsWait,
             Advice = standbys == 0
                 ? "Start an MDS. If it exits again, read its log."
-                : "If this lasts, compare the standbys' compat and join_fscid with the file system's in 'ceph fs dump'.",
+                : Wording.Wait(TimeSpan.FromSeconds(30), "none has", "compare their compat and join_fscid with the rest of 'ceph fs dump'"),
             Explains = OutageChecks,
         };
     }

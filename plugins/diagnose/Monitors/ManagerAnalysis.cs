@@ -27,13 +27,18 @@ internal sealed partial class ManagerAnalysis : IAnalysis
         var name = $"mgr.{map.Text("active_name")}";
         var isNew = await IsRecentAsync(cluster, map.Text("active_change"));
         var isAvailable = map.At("available").ValueKind == JsonValueKind.True;
+        var loops = await RepeatedFailures.FindInMapsAsync(
+            cluster, "mgr dump", map, static old => CephTime.Parse(old.Text("active_change")), FindActive);
+        diagnosis.Findings.AddRange(loops.Select(DescribeLoop));
         if (map.Text("active_name").Length == 0)
         {
             diagnosis.Findings.Add(DescribeAbsent());
         }
         else if (!isAvailable && isNew)
         {
-            diagnosis.Findings.Add(new Finding("MGR_STARTING", Harm.None, name, $"{name} is taking over.") { Explains = OutageChecks });
+            var wait = Wording.Wait((await cluster.GetOptionsAsync()).Grace, "it is not available", "read its log");
+            var starting = new Finding("MGR_STARTING", Harm.None, name, $"{name} is taking over.") { Explains = OutageChecks };
+            diagnosis.Findings.Add(loops.Count == 0 ? starting with { Advice = wait } : starting);
         }
         else if (!isAvailable || !await RespondsAsync(cluster))
         {
@@ -44,6 +49,20 @@ internal sealed partial class ManagerAnalysis : IAnalysis
             await FindMissingReportsAsync(cluster, diagnosis);
         }
     }
+
+    /// <summary>ceph-mgr restarts whenever a module is enabled or disabled.</summary>
+    private static RoleHolder[] FindActive(JsonElement map) => map.Text("active_name") is { Length: > 0 } name
+        ? [new("The active manager", $"mgr.{name}", map.Text("active_gid"), string.Join(',', map.Items("modules")))]
+        : [];
+
+    private static Finding DescribeLoop(RepeatedFailures loop) =>
+        new("MGR_RESTART_LOOP", Harm.Slowness, string.Join(',', loop.Daemons.Distinct().Order()), "The managers keep failing over.")
+        {
+            Evidence = [loop.Evidence],
+            Affects = "Manager commands and metrics pause during each takeover. Client I/O continues.",
+            Advice = "Unless 'ceph mgr fail' was run that often, read the managers' logs and 'ceph crash ls'. "
+                + "Check for a lack of memory, a liveness probe, and a module that delays the beacons.",
+        };
 
     private static async Task<bool> RespondsAsync(ClusterData cluster)
     {

@@ -37,7 +37,7 @@ internal sealed class MonitorAnalysis : IAnalysis
 
         if (current.Count == all.Count)
         {
-            diagnosis.Dismiss("All monitors are in the quorum now.", "MON_DOWN");
+            diagnosis.RuleOut("All monitors are in the quorum now.", "MON_DOWN");
         }
 
         await ClockSkew.FindAsync(cluster, diagnosis, quorum);

@@ -41,6 +41,7 @@ internal sealed class DownFindings
         {
             Advice = "If the maintenance is over, let the OSDs join.",
             Fix = Wording.Chain(noup.Select(static flag => flag.Unset)),
+            Flags = ["noup"],
         };
         finding = finding with { Advice = $"While noup is set, even a running OSD stays down. {finding.Advice}" };
         return group.Partition is null && AllWere(group, OsdEventKind.StillRunning)
@@ -77,7 +78,8 @@ internal sealed class DownFindings
 
         if (IsRestart(group))
         {
-            var advice = "This may be a restart, and it blocks no I/O. If it lasts, run diagnose again.";
+            var advice = "This may be a restart, and it blocks no I/O. "
+                + Wording.Wait(_survey.Grace, "the OSDs are not up", "start them and run diagnose again");
             return finding with { Id = "OSD_RECENTLY_DOWN", Harm = Harm.None, HasTemporaryHarm = true, Advice = advice };
         }
 
@@ -148,15 +150,16 @@ internal sealed class DownFindings
             yield return $"It went down {Ago(only)}.";
         }
 
-        if (group.Osds.Select(FindFailure).OfType<OsdEvent>().FirstOrDefault() is { } failure)
+        foreach (var same in group.Osds.Select(FindFailure).OfType<OsdEvent>().GroupBy(static one => one.Kind, static one => one.Osd))
         {
-            yield return failure.Kind switch
+            var osds = Wording.Osds(same);
+            yield return same.Key switch
             {
-                OsdEventKind.Stopped => $"osd.{failure.Osd} was shut down in an orderly way.",
-                OsdEventKind.Crashed => $"The process of osd.{failure.Osd} exited or crashed, while its host still responded.",
-                OsdEventKind.NoHeartbeat => $"osd.{failure.Osd} missed its heartbeats, as when its host, its network or its disk hangs.",
-                OsdEventKind.NoBeacon => $"osd.{failure.Osd} stopped sending beacons to the monitors.",
-                _ => $"osd.{failure.Osd} was still running when it was marked down.",
+                OsdEventKind.Stopped => $"{osds} shut down in an orderly way.",
+                OsdEventKind.Crashed => $"{osds} exited or crashed, while the host still responded.",
+                OsdEventKind.NoHeartbeat => $"{osds} missed heartbeats, as when a host, a network or a disk hangs.",
+                OsdEventKind.NoBeacon => $"{osds} stopped sending beacons to the monitors.",
+                _ => $"{osds} {(same.Count() == 1 ? "was" : "were")} still running when marked down.",
             };
         }
 
@@ -199,11 +202,10 @@ internal sealed class DownFindings
             return wait is null ? finding : finding with { Evidence = [.. finding.Evidence, wait] };
         }
 
-        var checks = _survey.Map.FlagsOn(stillIn, "noout").Select(static flag => flag.Where is null ? "OSDMAP_FLAGS" : "OSD_FLAGS");
         return !helps && MayMarkOut(group) ? finding : finding with
         {
             Cause = $"{group.Statement}, and Ceph does not rebuild the data because of {obstacle}.",
-            Explains = [.. finding.Explains.Union(checks)],
+            Flags = [.. _survey.Map.FlagsOn(stillIn, "noout").Select(static flag => flag.Name)],
         };
     }
 

@@ -93,7 +93,7 @@ internal sealed class DownOsds(PgSurvey survey, List<DownGroup> groups, Dictiona
             survey.Add(finding);
         }
 
-        survey.Diagnosis.Dismiss("No OSD that is down is still in, and no PG waits for one.", _findings.Checks);
+        survey.Diagnosis.RuleOut("No OSD that is down is still in, and no PG waits for one.", _findings.Checks);
         if (_removedIds.Count > 0)
         {
             var cause = $"PGs need data from {Wording.Osds(_removedIds)}, which {Wording.Has(_removedIds.Count)} been removed.";

@@ -3,7 +3,7 @@ namespace MgrPlatform.Plugins.Diagnose.Pgs;
 /// <summary>OSDs that fail and return again and again, so that the cluster looks healthy in between.</summary>
 internal static class FlappingOsds
 {
-    private const int MinReturns = 3;
+    private const int MinReturns = RepeatedFailures.MinCount;
 
     /// <param name="disconnected">The OSDs whose failures a network finding explains.</param>
     public static async Task FindAsync(PgSurvey survey, IReadOnlySet<int> disconnected)
@@ -59,13 +59,9 @@ internal static class FlappingOsds
             failures.Add(last);
         }
 
-        if (failures.Count < MinReturns)
-        {
-            return null;
-        }
-
-        var evidence = $"osd.{osd} has failed {failures.Count} times in {Wording.Duration(window)}.";
-        return new Flaps(osd, evidence, HasCrashed: failures[^1].Kind == OsdEventKind.Crashed);
+        return RepeatedFailures.Find(failures.Select(_ => ($"osd.{osd}", $"osd.{osd}")), window) is [var repeated]
+            ? new Flaps(osd, repeated.Evidence, HasCrashed: failures[^1].Kind == OsdEventKind.Crashed)
+            : null;
     }
 
     private static async Task<Flaps?> FindInOlderMapsAsync(PgSurvey survey, int osd, FailureHistory history)

@@ -9,7 +9,7 @@ internal static class FullOsds
     public const double DefaultNearFull = 0.85;
 
     private const double Margin = 0.01;
-    private const string AddSpace = "Add OSDs or delete data. In a pool that is full, 'rados rm' needs --force-full.";
+    private const string AddSpace = "Add OSDs. Delete data only as the last resort; in a full pool, 'rados rm' needs --force-full.";
     private const string Rebalance = "Other OSDs have room, so move data to them; 'mgrp run rebalance plan' shows how much.";
 
     public static void FindFull(PgSurvey survey, Remedy remedy)
@@ -83,7 +83,7 @@ internal static class FullOsds
 
         var ids = osds.ConvertAll(static osd => osd.Id);
         var cause = $"{Wording.Osds(ids)} {Wording.Is(ids.Count)} above the nearfull ratio of {Percent(survey.Model.NearfullRatio)}.";
-        survey.Add(new Finding("OSD_NEARLY_FULL", Harm.Slowness, Wording.OsdSubject(ids), cause)
+        var finding = new Finding("OSD_NEARLY_FULL", Harm.Slowness, Wording.OsdSubject(ids), cause)
         {
             Evidence = [.. DescribeUsage(survey, osds)],
             Affects = $"Backfill stops at {Percent(survey.Model.BackfillfullRatio)}, and writes at {Percent(survey.Model.FullRatio)}.",
@@ -94,7 +94,8 @@ internal static class FullOsds
                 var ratio => ShardMoves.Plan(survey.Model, unchanged, ids, ratio).Count > 0 ? Rebalance : AddSpace,
             },
             Explains = ["OSD_NEARFULL", "OSD_BACKFILLFULL", "POOL_NEARFULL", "POOL_BACKFILLFULL"],
-        });
+        };
+        survey.Add(PendingTrims.AddTo(finding, survey, ids.ToHashSet()));
     }
 
     private static Finding Advise(Finding finding, Remedy remedy, IReadOnlyCollection<int> osds)
@@ -105,14 +106,16 @@ internal static class FullOsds
         {
             _ when helps => $"The simulated remedy is to {remedy.Action}. {remedy.Result}",
             _ when osds.Any(osd => before.LevelOf(osd) is null) => $"The usage is not known, so no remedy was simulated. {AddSpace}",
-            _ when !before.TooFull.Overlaps(osds) => "The data fits once all OSDs run and other PGs have moved away. Let that finish.",
+            _ when !before.TooFull.Overlaps(osds) => "The data fits once all OSDs run and other PGs have moved away. "
+                + Wording.Wait(survey.Options.FlappingWindow, "the usage has not fallen", "check what stops the backfill, or add OSDs"),
             _ when ShardMoves.Plan(survey.Model, before, osds, before.BackfillRatio).Count > 0 => Rebalance,
             _ when remedy.All.OsdsOf(ChangeKind.MarkIn).ToList() is [_, ..] unused && remedy.DescribeSpace(remedy.All) is { } rest =>
                 $"Marking {Wording.Osds(unused)} in is not enough. {rest} {AddSpace}",
             var space => $"{space} {AddSpace}".TrimStart(),
         };
         var evidence = DescribeUsage(survey, osds.Select(osd => survey.Model.Osds[osd]));
-        return finding with { Evidence = [.. evidence], Advice = advice, Fix = helps ? remedy.Fix : null };
+        finding = finding with { Evidence = [.. evidence], Advice = advice, Fix = helps ? remedy.Fix : null };
+        return PendingTrims.AddTo(finding, survey, osds.ToHashSet());
     }
 
     private static IEnumerable<string> DescribeUsage(PgSurvey survey, IEnumerable<PlacementOsd> osds)

@@ -28,6 +28,11 @@ internal sealed class OsdMapFacts(JsonElement map)
 
     public IEnumerable<JsonElement> Pools => map.Items("pools");
 
+    /// <summary>The IDs of the pools with deleted snapshots that the OSDs have yet to trim. Null if the map does not show them.</summary>
+    public List<long>? UntrimmedPools => map.At("removed_snaps_queue") is { ValueKind: JsonValueKind.Array } queue
+        ? [.. queue.Items().Where(static pool => pool.Items("snaps").Any()).Select(static pool => (long)pool.Number("pool"))]
+        : null;
+
     /// <summary>Upmaps need luminous, and the names of releases are in alphabetical order.</summary>
     public bool AllowsUpmaps => map.Text("require_min_compat_client") is [>= 'l', ..] and not "unknown";
 

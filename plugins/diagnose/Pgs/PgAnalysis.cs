@@ -49,7 +49,7 @@ internal sealed class PgAnalysis : IAnalysis
         await RecoveryProgress.FindAsync(survey, downOsds);
         await RemainingPgs.ReportAsync(survey);
 
-        diagnosis.Dismiss("A flag matters only where a finding names it.", "OSDMAP_FLAGS", "OSD_FLAGS");
-        diagnosis.Dismiss("The current PG states show no further problem. The check can be some seconds behind.", PgChecks);
+        FlagTests.Run(survey);
+        diagnosis.RuleOut("The current PG states show no further problem. The check can be some seconds behind.", PgChecks);
     }
 }

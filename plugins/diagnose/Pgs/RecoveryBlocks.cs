@@ -11,7 +11,7 @@ internal static class RecoveryBlocks
     public static void Find(PgSurvey survey)
     {
         var pending = survey.Pgs.FindAll(static pg => pg.Is(PgStates.Copying | PgStates.Waiting));
-        FindFlags(survey, pending);
+        FindFlags(survey);
         FindZeroSlots(survey, pending);
     }
 
@@ -22,13 +22,16 @@ internal static class RecoveryBlocks
         _ => true,
     };
 
-    private static void FindFlags(PgSurvey survey, List<TroubledPg> pending)
+    public static IEnumerable<TroubledPg> StoppedBy(PgSurvey survey, string flag) =>
+        survey.Pgs.Where(pg => pg.Is(PgStates.Copying | PgStates.Waiting) && Stops(flag, pg.States));
+
+    private static void FindFlags(PgSurvey survey)
     {
         var impact = new Impact();
         List<string> flags = [];
         foreach (var flag in Flags.Where(survey.Map.HasFlag))
         {
-            var stopped = pending.FindAll(pg => Stops(flag, pg.States));
+            var stopped = StoppedBy(survey, flag).ToList();
             stopped.ForEach(impact.AddStopped);
             if (stopped.Count > 0)
             {
@@ -44,6 +47,7 @@ internal static class RecoveryBlocks
             {
                 Advice = "If the maintenance is over, let the data move.",
                 Fix = Wording.Chain(flags.Select(static flag => Wording.Ceph("osd unset", flag))),
+                Flags = flags,
             });
         }
     }

@@ -42,10 +42,13 @@ internal static class RecoveryProgress
             evidence.Add($"It rebuilds the copies that were lost with {Wording.List(lost)}.");
         }
 
+        const string Throttles = "check osd_recovery_sleep, osd_max_backfills, the mClock profile and the disks of these PGs' OSDs";
+        var wait = Wording.Wait(survey.Options.FlappingWindow, "the number of objects has hardly fallen", Throttles);
         survey.Add(new Finding("RECOVERY_IN_PROGRESS", Harm.None, "cluster", status)
         {
             Evidence = evidence,
             Affects = degraded > 0 ? $"Until then, redundancy is reduced in {Wording.Count(degraded, "PG")}." : null,
+            Advice = wait,
             HasTemporaryHarm = degraded > 0,
             Explains = ["PG_DEGRADED", "OBJECT_MISPLACED"],
         });
@@ -55,7 +58,7 @@ internal static class RecoveryProgress
             const string Cause = "PGs have fewer than min_size complete shards, and serve no I/O until recovery has rebuilt enough.";
             survey.Add(inactive.ToFinding("RECOVERY_BELOW_MIN_SIZE", pools, Cause) with
             {
-                Advice = "Wait, and do not stop further OSDs. Ceph recovers these PGs before all others.",
+                Advice = $"Do not stop further OSDs. Ceph recovers these PGs before all others. {wait}",
             });
         }
     }

@@ -43,7 +43,8 @@ internal static class RemainingPgs
             survey.Add(new Finding("PGS_SETTLING", Harm.None, "cluster", status)
             {
                 Evidence = [$"The states are: {States(settling)}."],
-                Advice = "That is normal after a restart or a change of the map. If it lasts, run diagnose again.",
+                Advice = "That is normal after a restart or a change of the map. "
+                    + Wording.Wait(survey.Grace, "the PGs have not settled", $"see 'ceph pg {settling[0].Id} query' and its OSDs' logs"),
                 HasTemporaryHarm = settling.Exists(static pg => pg.Harm < Harm.Slowness),
                 Explains = [.. settling.Select(CodeOf).Distinct()],
                 Blocks = Impact.PlacesOf(settling.Where(IsInactive)),

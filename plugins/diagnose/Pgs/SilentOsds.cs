@@ -125,6 +125,7 @@ internal static class SilentOsds
             Cause = $"{finding.Cause.TrimEnd('.')}, and cannot be marked down because of {Wording.List(flags)}.",
             Advice = $"{finding.Advice} Let the monitors mark dead OSDs down, so that the PGs continue without them.",
             Fix = Wording.Chain(flags.Select(static flag => flag.Unset)),
+            Flags = ["nodown"],
         };
     }
 }

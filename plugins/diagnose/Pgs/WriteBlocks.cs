@@ -15,7 +15,7 @@ internal static class WriteBlocks
             var df = survey.HasStatistics ? await survey.Cluster.GetAsync("df") : default;
             var usage = df.Items("pools").FirstOrDefault(entry => entry.Number("id") == pool.Number("pool")).At("stats");
             survey.Diagnosis.BlockedPools.Add(pool.Text("pool_name"));
-            survey.Add(DescribeQuota(pool, usage));
+            survey.Add(PendingTrims.AddTo(DescribeQuota(pool, usage), survey, other => other.Id == pool.Number("pool")));
         }
     }
 
@@ -29,7 +29,7 @@ internal static class WriteBlocks
                 Affects = "I/O is blocked in all pools.",
                 Advice = "If the maintenance for which the flag was set is over, unset it.",
                 Fix = Wording.Ceph("osd unset pause"),
-                Explains = ["OSDMAP_FLAGS"],
+                Flags = ["pauserd", "pausewr"],
                 Extent = double.MaxValue,
             });
         }
@@ -57,7 +57,7 @@ internal static class WriteBlocks
         {
             Evidence = [.. usages.Select(static used => $"It has {used}.")],
             Affects = $"Writes are blocked in pool {name}.",
-            Advice = "Delete data from the pool, or raise its quota.",
+            Advice = "The quota may protect other pools, so raise it only as far as the data fits. Otherwise, add OSDs or delete data.",
             Fix = Wording.Chain(commands),
             Explains = ["POOL_FULL"],
             Extent = pool.Number("pg_num"),

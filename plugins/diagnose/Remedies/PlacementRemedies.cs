@@ -123,6 +123,7 @@ internal sealed record PlacementRemedies(Remedy Repair, Remedy Commands, Remedy 
                 ? $"Unless that is intended, {Commands.Action}. {Commands.Result} Otherwise, add other OSDs to take over."
                 : $"Add or restore other OSDs before you {cure.Action}. {Commands.Shortage}",
             Fix = isUsable ? Commands.Fix : null,
+            Flags = changes.Key == ChangeKind.MarkIn && noin.Length > 0 ? ["noin"] : [],
         });
     }
 }

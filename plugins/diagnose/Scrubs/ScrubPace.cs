@@ -48,7 +48,8 @@ internal sealed class ScrubPace(ScrubState state, LatePgs pgs)
         ExplainWithWaiting(static _ => true, static _ =>
             new Finding("SCRUB_CATCHING_UP", Harm.None, "scrubs", "Late PGs are being scrubbed, and nothing blocks them.")
             {
-                Advice = "Wait. Scrubs that are requested by hand only add load.",
+                Advice = "Scrubs that are requested by hand only add load. "
+                    + Wording.Wait(TimeSpan.FromDays(1), "as many PGs are late", "see 'mgrp diagnose scrub-rates' for the bottleneck"),
             });
     }
 

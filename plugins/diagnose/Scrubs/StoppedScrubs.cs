@@ -12,6 +12,7 @@ internal sealed class StoppedScrubs(ScrubState state, LatePgs pgs)
             {
                 Advice = "Unset the flag if the work for which it was set is over.",
                 Fix = Wording.Ceph("osd unset", kind.Flag),
+                Flags = [kind.Flag],
             });
         }
 
@@ -64,7 +65,8 @@ internal sealed class StoppedScrubs(ScrubState state, LatePgs pgs)
             return new Finding("SCRUB_RECOVERY", Harm.Slowness, "recovery", Cause)
             {
                 Evidence = [$"The recovery of {Wording.Count(recovering.Count, "PG")} occupies {Wording.Osds(osds)}."],
-                Advice = "Wait for the recovery, or allow scrubs during it. That adds load to the disks and slows the recovery.",
+                Advice = Wording.Wait(TimeSpan.FromDays(1), "the recovery has not finished", "allow scrubs during it")
+                    + " That adds load to the disks and slows the recovery.",
             }.WithSet(osds.Select(DuringRecovery), "true");
         });
     }

@@ -177,7 +177,7 @@ internal sealed class SlowAnalysis(HistoryRecorder history) : IAnalysis
 
         if (pings.Count > 0 && pings.All(static ping => ping.Milliseconds < PingTimes.MinSlow))
         {
-            diagnosis.Dismiss("The heartbeats are fast again. Ceph keeps the check for 15 minutes.", PingTimes.Checks);
+            diagnosis.RuleOut("The heartbeats are fast again. Ceph keeps the check for 15 minutes.", PingTimes.Checks);
         }
 
         return PingTimes.FindClues(pings);

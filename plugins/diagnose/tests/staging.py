@@ -19,7 +19,7 @@ SCRIPT = ROOT / "tests/assets/ceph/real-cluster.sh"
 MGRP = os.environ.get("MGRP")
 RELEASES = {"16.2": Path("/"), "20.2": Path(os.environ.get("MGRP_CEPH_ROOTS", "/tmp"), "ceph20")}
 READER = ["--id", "reader", "-k", "reader.keyring"]
-FLAGS = ["pause", "noup", "nodown", "noout", "noin", "nobackfill", "norebalance", "norecover", "noscrub", "nodeep-scrub"]
+FLAGS = ["pause", "noup", "nodown", "noout", "noin", "nobackfill", "norebalance", "norecover", "noscrub", "nodeep-scrub", "nosnaptrim"]
 RATIOS = {"full": 0.95, "backfillfull": 0.9, "nearfull": 0.85}
 
 # An OSD in memory saves its data only in a slow shutdown. The other options shorten the waits.

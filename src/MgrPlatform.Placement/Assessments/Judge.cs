@@ -7,6 +7,9 @@ namespace MgrPlatform.Placement.Assessments;
 /// <summary>Finds what a change makes worse. A risk that the cluster already had is no reason.</summary>
 internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Movement movement)
 {
+    /// <summary>The flags that keep data from moving.</summary>
+    public const OsdMapFlags Holding = OsdMapFlags.NoRecover | OsdMapFlags.NoBackfill | OsdMapFlags.NoRebalance;
+
     private const double MuchData = 0.1;
 
     // Usage is reported with this precision.
@@ -28,6 +31,7 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
         [
             FindDeletedData(), FindPause(), .. pgs.FindHarm(), full, FindQuota(), FindPgLimit(), .. ofStates,
             .. pgs.FindWarnings(), FindNewStops(), FindNewOverflows(), full is null ? FindBackfillFull() ?? FindNearFull() : null,
+            QuotaGrowth.Of(baseline, before, after)?.Reason, full is null ? FindResumedOverflow() : null,
             FindHighFullRatio() ?? FindUnorderedRatios(), FindMuchData(), FindUnusedClass(), FindUnknownSizes(), FindOldBuckets(),
         ];
         return [.. reasons.OfType<Reason>()];
@@ -114,6 +118,12 @@ internal sealed class Judge(Baseline baseline, Outlook before, Outlook after, Mo
     private Reason? FindBackfillFull() => FindOsds(osd => movement.Receives(osd) && after.LevelOf(osd) >= _ratios.BackfillFull) is { } osds
         ? Reason.Warning("backfillfull", $"Data moves to an OSD that ends above backfillfull ({Percent(_ratios.BackfillFull)}): {osds}.")
         : null;
+
+    // Unsetting a flag maps no PG, but it releases the moves that are pending.
+    private Reason? FindResumedOverflow() => (before.Map.Client.Flags & ~after.Map.Client.Flags & Holding) != 0
+        && FindOsds(osd => after.LevelOf(osd) >= _ratios.Full && after.LevelOf(osd) > PresentLevel(osd) + NegligibleUsage) is { } osds
+            ? Reason.Warning("backfillfull", $"The data that the flag holds back does not fit: {osds}.")
+            : null;
 
     // A new ratio applies at once, also to an OSD that backfill would empty later.
     private Reason? FindFullNow(double oldRatio)

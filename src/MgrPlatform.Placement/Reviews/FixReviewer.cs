@@ -50,7 +50,7 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
 
     /// <summary>Blocked I/O is worse than less redundancy.</summary>
     private static bool IsObjection(FixRequest fix, Reason reason) => reason.IsUnsafe
-        || reason.Code is "unplaced" or "backfillfull"
+        || reason.Code is "unplaced" or "backfillfull" or QuotaGrowth.Code
         || (!fix.RestoresIo && reason.Code is "degraded" or "failure_stops_io");
 
     private static FixReviewData? FindObjection(FixRequest fix, Assessment alone, List<Reason> reasons)

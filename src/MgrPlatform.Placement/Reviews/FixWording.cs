@@ -12,6 +12,7 @@ internal static class FixWording
     public static string? EffectOf(Assessment assessment, List<Reason> reasons, bool movesData)
     {
         List<string> sentences = movesData ? [.. DescribeMovement(assessment)] : [];
+        sentences.AddRange(DescribeAdmittedData(assessment));
         if (assessment.DroppedUpmaps > 0)
         {
             sentences.Add($"It drops {Count(assessment.DroppedUpmaps, "upmap")}, which reverting it does not restore.");
@@ -29,10 +30,31 @@ internal static class FixWording
         "degraded" or "unplaced" => "First add failure domains, until CRUSH finds an OSD for every shard.",
         "failure_stops_io" => "First add failure domains, and use a rule that puts fewer shards of a PG in each.",
         "inactive" => "First let degraded PGs recover, and make sure that CRUSH finds an OSD for every shard.",
-        "full" or "backfillfull" => "First add capacity, delete data, or even out the OSDs' usage.",
+        "full" or "backfillfull" => "First even out the OSDs' usage, add capacity, or delete data.",
+        QuotaGrowth.Code => "First add capacity, or find a smaller quota that fits with 'mgrp preview'.",
         "pg_limit" => "First add OSDs, or lower the pg_num of other pools.",
         _ => null,
     };
+
+    /// <summary>A higher limit or a removed flag maps no PG, but it lets more data reach the OSDs.</summary>
+    private static IEnumerable<string> DescribeAdmittedData(Assessment assessment)
+    {
+        var (before, after) = (assessment.Before, assessment.After);
+        if (QuotaGrowth.Of(assessment.Baseline, before, after) is { } growth)
+        {
+            yield return growth.Text;
+        }
+
+        var ratios = FullRatios.Effective(after.Map);
+        var isRaised = ratios.Full > FullRatios.Effective(before.Map).Full;
+        var isResumed = (before.Map.Client.Flags & ~after.Map.Client.Flags & Judge.Holding) != 0;
+        if ((isRaised || isResumed) && after.Osds.Any() && after.Osds.All(osd => after.LevelOf(osd) is not null))
+        {
+            var fullest = after.Osds.MaxBy(after.LevelOf);
+            yield return $"Writes stop when an OSD reaches {Percent(ratios.Full)}, and osd.{fullest} is at "
+                + $"{Percent(after.LevelOf(fullest))} once all data has moved.";
+        }
+    }
 
     private static IEnumerable<string> DescribeMovement(Assessment assessment)
     {

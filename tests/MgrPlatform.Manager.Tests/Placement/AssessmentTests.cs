@@ -356,6 +356,30 @@ public sealed class AssessmentTests
         Assert.Contains(reasons, static reason => reason.Text.Contains("older than hammer", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("max_bytes 1000", "max_bytes 1000000", "")]
+    [InlineData("max_bytes 1000", "max_bytes 1000000000", "quota_does_not_fit")]
+    [InlineData("max_bytes 1000", "max_bytes 0", "quota_does_not_fit")]
+    [InlineData("max_bytes 1000000", "max_bytes 0", "")]
+    public void A_higher_quota_is_a_warning_if_it_lets_the_pool_fill_an_osd(string from, string to, string code)
+    {
+        Apply($"osd pool set-quota by_host {from}");
+
+        Assert.Equal(code, string.Concat(Assess($"osd pool set-quota by_host {to}").Reasons.Select(static reason => reason.Code)));
+    }
+
+    [Fact]
+    public void Unsetting_a_flag_is_a_warning_if_the_data_that_it_holds_back_does_not_fit()
+    {
+        _statistics = RackReports.Report(_map, static _ => 0, size: RackReports.Db * 3);
+        _map = Assess("osd set nobackfill").After.Map;
+        Assert.Empty(Assess("osd unset nobackfill").Reasons);
+
+        _map = Assess("osd crush reweight osd.0 1000; osd set-full-ratio 0.7").After.Map;
+
+        Assert.Contains(Assess("osd unset nobackfill").Reasons, static reason => reason.Code == "backfillfull");
+    }
+
     [Fact]
     public void New_osds_receive_data()
     {

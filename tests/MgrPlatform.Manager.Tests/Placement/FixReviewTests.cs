@@ -26,6 +26,7 @@ public sealed class FixReviewTests
     [InlineData("osd pool set by_host min_size 3", false, "would then stop")]
     [InlineData("osd require-osd-release reef", true, "is not simulated")]
     [InlineData("osd force-create-pg 1.0 --yes-i-really-mean-it", true, "is not simulated")]
+    [InlineData("osd set-full-ratio 0.96", true, @"^Writes stop when an OSD reaches 96.0%, and osd.\d+ is at")]
     [InlineData("./repair.sh", true, "is not simulated")]
     [InlineData("ceph config set osd osd_max_backfills 2", true, "^$")]
     [InlineData("systemctl stop ceph-osd@{0..9}", false, "I/O stops")]
@@ -35,6 +36,20 @@ public sealed class FixReviewTests
         var review = Review(Fix(script))[0];
 
         Assert.Matches(effect, review.Effect ?? "");
+        Assert.Equal(isAccepted, review.IsAccepted);
+    }
+
+    [Theory]
+    [InlineData(1_000_000, true, @"^When pool 'by_host' has grown to its new quota, the fullest of its OSDs is osd.\d+ at")]
+    [InlineData(1_000_000_000, false, "^The fix is withheld. .*The new quota of pool 'by_host' does not fit")]
+    public void A_higher_quota_is_recommended_only_if_it_fits_even_if_it_restores_io(long quota, bool isAccepted, string effect)
+    {
+        var pools = _map.Client.Pools.ToDictionary(static pool => pool.Key, static pool => pool.Value with { QuotaMaxBytes = 1000 });
+        _map = _map with { Client = _map.Client with { Pools = pools } };
+
+        var review = Review(Urgent($"osd pool set-quota by_host max_bytes {quota}"))[0];
+
+        Assert.Matches(effect, review.Effect);
         Assert.Equal(isAccepted, review.IsAccepted);
     }
 

@@ -77,8 +77,40 @@ public sealed class FileSystemAnalysisTests
             $"mds.m0(mds.0): replay: {percent}% complete - elapsed time: {seconds}s, estimated time remaining: 581s");
     }
 
+    [Theory]
+    [InlineData("replay", Harm.BlockedIo, "MDS_RESTART_LOOP fs:0; MDS_RECOVERING mds.m0")]
+    [InlineData("active", Harm.Slowness, "MDS_RESTART_LOOP fs:0")]
+    public async Task A_rank_that_has_lost_its_MDS_three_times_gets_no_advice_to_wait(string state, object harm, string expected)
+    {
+        for (var epoch = 1; epoch < 4; epoch++)
+        {
+            var info = new Dictionary<string, object> { [$"gid_{epoch}"] = new { name = $"m{epoch % 2}", rank = 0, state = "up:replay" } };
+            var mdsmap = new { fs_name = "fs", modified = DaemonCluster.Ago(60), info };
+            _cluster.Replies[$"fs dump {epoch}"] = DaemonCluster.Json(new { filesystems = new[] { new { mdsmap } } });
+        }
+
+        Assert.Equal(expected, await RunAsync(state, epoch: 4));
+        Assert.Equal(harm, _cluster.Diagnosis.Findings[0].Harm);
+        Assert.DoesNotContain(_cluster.Diagnosis.Findings, static finding => finding.Advice!.Contains("Wait", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("reconnect", "It waits for the reconnect of client.1 on web.")]
+    [InlineData("clientreplay", "It may wait for a session with its own timeout: client.2 on nfs.")]
+    public async Task A_client_that_holds_up_a_recovery_is_named_and_the_wait_has_an_end(string state, string expected)
+    {
+        _cluster.Replies["session ls"] = """
+            [{"id": 1, "reconnecting": true, "client_metadata": {"hostname": "web"}},
+             {"id": 2, "reconnecting": false, "client_metadata": {"hostname": "nfs", "timeout": "300"}}, {"id": 3}]
+            """;
+
+        Assert.Equal("MDS_RECOVERING mds.m0", await RunAsync(state));
+        Assert.Contains(expected, _cluster.Diagnosis.Findings[0].Evidence);
+        Assert.StartsWith("Wait up to 5 minutes. If ", _cluster.Diagnosis.Findings[0].Advice, StringComparison.Ordinal);
+    }
+
     /// <param name="states">Those of mds.m0, mds.m1 and so on.</param>
-    private Task<string> RunAsync(string states, string map = "{}", int standbys = 0)
+    private Task<string> RunAsync(string states, string map = "{}", int standbys = 0, int epoch = 1)
     {
         var daemons = states.Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Select(static (state, rank) => new { name = $"m{rank}", rank, state = $"up:{state}" });
@@ -90,7 +122,7 @@ public sealed class FileSystemAnalysisTests
         mdsmap["modified"] ??= DaemonCluster.Ago(10);
         mdsmap["info"] ??= JsonNode.Parse(DaemonCluster.Json(daemons.ToDictionary(static mds => $"gid_{mds.rank}")));
         _cluster.Documents["fs_map"] = DaemonCluster.Json(
-            new { standbys = Enumerable.Repeat(new { name = "s" }, standbys), filesystems = new[] { new { mdsmap } } });
+            new { epoch, standbys = Enumerable.Repeat(new { name = "s" }, standbys), filesystems = new[] { new { mdsmap } } });
         return _cluster.RunAsync(new FileSystemAnalysis());
     }
 }

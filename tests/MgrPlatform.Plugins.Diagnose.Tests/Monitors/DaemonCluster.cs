@@ -27,7 +27,7 @@ internal sealed class DaemonCluster : TimeProvider
             """,
     };
 
-    /// <summary>By prefix.</summary>
+    /// <summary>By prefix, which is followed by the epoch if the command has one.</summary>
     public Dictionary<string, string> Replies { get; } = new()
     {
         ["quorum_status"] = """{"quorum_names": ["a", "b", "c"]}""", ["log last"] = "[]", ["pg stat"] = "{}", ["version"] = "{}",
@@ -54,7 +54,7 @@ internal sealed class DaemonCluster : TimeProvider
         await using var host = _host = await TestHost.StartAsync<DiagnoseModule>(setup =>
         {
             setup.Time = this;
-            setup.AnswerCommand = (_, command) => Replies.TryGetValue($"{command["prefix"]}", out var reply)
+            setup.AnswerCommand = (_, command) => Replies.TryGetValue($"{command["prefix"]} {command["epoch"]}".TrimEnd(), out var reply)
                 ? CommandReply.Success(reply)
                 : OtherReply;
             foreach (var (name, json) in Documents.Append(new("health", Health)))

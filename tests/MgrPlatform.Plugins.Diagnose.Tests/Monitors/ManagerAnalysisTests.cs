@@ -56,6 +56,23 @@ public sealed class ManagerAnalysisTests
         Assert.Equal("ceph mgr fail x", _cluster.Diagnosis.Findings[0].Fix);
     }
 
+    [Theory]
+    [InlineData("x1 y2 x3 y4", 60, "MGR_RESTART_LOOP mgr.x,mgr.y")]
+    [InlineData("x1 y2 x3 y4", 900, "")]
+    [InlineData("x1 y2 z3 x4", 60, "")]
+    [InlineData("x1 x1+ x2+ x2 x3 x3+ x4+", 60, "")]
+    public async Task Failovers_are_a_loop_unless_a_rolling_restart_or_a_new_module_explains_them(string epochs, int age, string expected)
+    {
+        foreach (var (index, map) in epochs.Split(' ').Index())
+        {
+            var (epoch, modules) = (index + 1, new[] { map[2..] });
+            _cluster.Documents["mgr_map"] = _cluster.Replies[$"mgr dump {epoch}"] =
+                Json(new { epoch, active_name = map[..1], active_gid = map[1..2], modules, available = true, active_change = Ago(age) });
+        }
+
+        Assert.Equal(expected, await _cluster.RunAsync(new ManagerAnalysis()));
+    }
+
     [Fact]
     public async Task A_blocked_module_is_named()
     {
