@@ -30,6 +30,8 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
 
     public LinkTable Links => field ??= new LinkTable(this);
 
+    public DiskTable Disks => field ??= new DiskTable(this);
+
     public RoundTimeouts Rounds { get; } = new();
 
     /// <summary>The number of the last write that is known to be on disk.</summary>
@@ -38,6 +40,9 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
     public QuorumMap Map { get; set; } = new(0, [], []);
 
     public int Rank { get; set; } = QuorumMap.NoRank;
+
+    /// <summary>The quorum that this member leads or follows, or null.</summary>
+    public FormedQuorum? Quorum { get; set; }
 
     public IEnumerable<int> OtherRanks => Enumerable.Range(0, Map.Members.Count).Where(rank => rank != Rank);
 

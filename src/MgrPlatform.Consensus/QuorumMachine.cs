@@ -34,6 +34,7 @@ public sealed class QuorumMachine
     private readonly ElectionRoutes _elections;
     private readonly ProbeRoutes _probes;
     private readonly SyncRoutes _syncs;
+    private readonly PaxosRoutes _paxos;
     private readonly PeerWatch _watch;
     private MemberTraits _traits = MemberTraits.None;
     private byte[] _leaderCommands = [];
@@ -59,6 +60,7 @@ public sealed class QuorumMachine
         var witness = new Witness(_context, _log, _membership);
         _probes = new ProbeRoutes(_context, _log, _membership, witness, _prober, _requester, _elections, this);
         _syncs = new SyncRoutes(_context, _membership, witness, _requester, _provider, this);
+        _paxos = new PaxosRoutes(_context, _leader, _peon, _holders, _membership, this);
         _watch = new PeerWatch(_context, _requester, _elections, _promise, this);
     }
 
@@ -103,6 +105,15 @@ public sealed class QuorumMachine
 
     /// <summary>How long this member's recent syncs took. Zero on a healthy disk, also after a single slow sync.</summary>
     public TimeSpan DiskLatency => _context.Peers.Disk.Value;
+
+    /// <summary>The members whose disks are so slow that a quorum avoids them, with the longest sync of each.</summary>
+    public IEnumerable<(string Name, TimeSpan Sync)> FailingDisks => _context.Disks.Failing;
+
+    /// <summary>Whether this member is one of <see cref="FailingDisks"/>.</summary>
+    public bool IsDiskFailing => _context.Disks.IsFailing(_context.Rank);
+
+    /// <summary>Whether a peer reports a quorum that does not include this member.</summary>
+    public bool SeesQuorum => _context.Links.SeesQuorum;
 
     internal bool IsTrusted => _membership.IsTrusted;
 
@@ -313,7 +324,7 @@ public sealed class QuorumMachine
                 _elections.OnElection(from, rank, election);
                 break;
             case PaxosMessage paxos:
-                OnPaxos(rank, paxos);
+                _paxos.OnPaxos(rank, paxos);
                 break;
             case SyncMessage sync:
                 _syncs.OnSync(from, sync);
@@ -329,36 +340,6 @@ public sealed class QuorumMachine
         if (becameReachable && Role == QuorumRole.Probing)
         {
             SendProbe(from, ProbeOperation.Probe);
-        }
-    }
-
-    private void OnPaxos(int from, PaxosMessage message)
-    {
-        if (message.Epoch > Epoch && Quorum.Contains(from))
-        {
-            _context.RequestTransition(Transition.Bootstrap, "Paxos is in a later epoch");
-        }
-        else if (message.Epoch != Epoch)
-        {
-            _context.Drop(DropReason.WrongEpoch);
-        }
-        else if (Role == QuorumRole.Leader && from != _context.Rank && Quorum.Contains(from))
-        {
-            _leader.OnMessage(from, message);
-        }
-        else if (Role == QuorumRole.Peon && from == Leader)
-        {
-            if (message.Operation == PaxosOperation.Begin)
-            {
-                _holders.OnOldLeasesExpired(Epoch, Quorum);
-            }
-
-            _peon.OnMessage(message);
-            _membership.MarkJoined();
-        }
-        else
-        {
-            _context.Drop(IsInQuorum ? DropReason.WrongSender : DropReason.WrongRole);
         }
     }
 
@@ -474,6 +455,7 @@ public sealed class QuorumMachine
         _context.CancelRoleTimers();
         Role = role;
         Leader = leader;
+        _context.Quorum = new FormedQuorum(Epoch, Quorum);
         _promise.EnterQuorum(_holders.MayExistOutside(Epoch, Quorum));
         _elections.OnQuorumFormed();
     }
@@ -490,6 +472,7 @@ public sealed class QuorumMachine
         _elector.Reset();
         _proposals.AbortAll();
         Leader = QuorumMap.NoRank;
+        _context.Quorum = null;
         _traits = MemberTraits.None;
         _leaderCommands = [];
     }

@@ -39,6 +39,30 @@ public sealed class ProgressTests
     [Trait("matrix", "full")]
     public void An_unstable_link_or_monitor_is_kept_out_for_many_seeds() => Assert.Empty(CheckUnstable(Enumerable.Range(1, 1000)));
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Two_monitors_commit_while_each_sync_of_the_third_takes_eight_seconds(int rank)
+    {
+        var disk = new BadDisk(rank, DiskPattern.Always, TimeSpan.FromSeconds(8));
+        var scenario = new Scenario(new ClusterLayout(3, PrefersConnected: false, []), []) { BadDisks = [disk] };
+
+        Assert.Null(BadDiskCheck.Run(scenario, 1, Options));
+    }
+
+    // 132 needs a disk that is only sometimes slow. 186 has a wait for an old lease, which is no slow sync. In 194, the quorum needs
+    // the bad disk although a majority with good disks exists.
+    [Fact]
+    public void A_minority_with_bad_disks_does_not_stop_the_others() => Assert.Empty(CheckBadDisks([6, 7, 11, 15, 26, 132, 186, 194]));
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public void Bad_disks_of_a_minority_stop_no_quorum_for_many_seeds() => Assert.Empty(CheckBadDisks(Enumerable.Range(1, 200)));
+
+    private static IEnumerable<string> CheckBadDisks(IEnumerable<int> seeds) =>
+        seeds.Select(static seed => BadDiskCheck.Run(Scenario.DrawBadDisks((ulong)seed), (ulong)seed, Options)).OfType<string>();
+
     private static IEnumerable<string> CheckCuts(int stride) => Scenario.EnumerateCuts()
         .Select((scenario, seed) => seed % stride == 0 ? ProgressCheck.Run(scenario, (ulong)seed, Options) : null)
         .OfType<string>();

@@ -38,7 +38,7 @@ internal sealed class Admission(MachineContext context)
 
     public bool MayJoin(int rank)
     {
-        if (!context.Links.IsLinked(rank))
+        if (!context.Links.IsLinked(rank) || context.Disks.IsFailing(rank))
         {
             return false;
         }

@@ -3,7 +3,7 @@ namespace MgrPlatform.Consensus.Election;
 /// <summary>
 /// Orders the candidates of an election: allowed leaders first, then those that reach more members, then the lowest rank. A
 /// member's reachability is fixed for an epoch and is sent with its proposal, so any two candidates agree on which is better.
-/// A member that has links only to a minority cannot win, and comes last.
+/// A member that has links only to a minority cannot win, and comes last. A failing disk matters next.
 /// Safety does not depend on this order; it follows from each member voting once per epoch.
 /// </summary>
 internal sealed class CandidateOrder(MachineContext context)
@@ -35,8 +35,9 @@ internal sealed class CandidateOrder(MachineContext context)
     /// <summary>
     /// Returns the sort key of a candidate. A member that has not proposed in this epoch is judged by its last link report.
     /// </summary>
-    private (bool IsInMinority, bool IsDisallowed, int Silent, int Rank) SortKey(int rank) => (
+    private (bool IsInMinority, int Handicap, bool IsDisallowed, int Silent, int Rank) SortKey(int rank) => (
         context.Links.IsInMinority(rank),
+        context.Disks.Handicap(rank),
         IsDisallowed(rank),
         _reported.TryGetValue(rank, out var report) && report.Epoch == _epoch ? report.Silent : ExpectedSilent(rank),
         rank);

@@ -19,6 +19,8 @@ internal sealed class ElectionRoutes(
 {
     private readonly Admission _admission = new(context);
     private readonly Succession _succession = new(context, elector.Order);
+    private readonly DiskEviction _eviction = new(context);
+    private uint _latestSeenEpoch;
 
     public void Start()
     {
@@ -44,6 +46,7 @@ internal sealed class ElectionRoutes(
     {
         elector.Saved.Clear();
         _admission.OnQuorumFormed(machine.Quorum);
+        _eviction.OnQuorumFormed(machine.Quorum);
         _succession.OnQuorumFormed(machine.Role == QuorumRole.Leader);
     }
 
@@ -99,8 +102,41 @@ internal sealed class ElectionRoutes(
         WinIf(elector.TryWin());
     }
 
+    public void TestFailingDisk()
+    {
+        if (context.Disks.NeedsTest)
+        {
+            elector.RewriteEpoch();
+        }
+    }
+
+    /// <summary>Continues without a member whose sync has exceeded its limit, if the others are a majority.</summary>
+    public void OnSyncOverdue(int rank)
+    {
+        var reason = $"the disk of mon.{context.Map.Members[rank].Name} is too slow";
+        if (machine.Role == QuorumRole.Electing && elector.HasVotedFor(rank) && elector.Order.HasBetterCandidate(rank))
+        {
+            context.RequestTransition(Transition.Bootstrap, reason);
+        }
+        else if (machine.Role == QuorumRole.Electing)
+        {
+            elector.Reconsider();
+            WinIf(elector.TryWin());
+        }
+        else if (machine.Quorum.Contains(rank) && _eviction.IsWorthAnElection(rank, machine.Quorum, machine.Leader))
+        {
+            context.RequestTransition(Transition.Elect, reason);
+        }
+    }
+
     public void OnLinkReport(int rank)
     {
+        if (ShowsLaterQuorum(rank))
+        {
+            context.RequestTransition(Transition.Bootstrap, "a quorum has formed without this monitor");
+            return;
+        }
+
         if (machine.Role != QuorumRole.Electing)
         {
             return;
@@ -169,6 +205,21 @@ internal sealed class ElectionRoutes(
                 context.Drop(DropReason.UnknownOperation);
                 break;
         }
+    }
+
+    /// <summary>
+    /// Whether the peer is in a later quorum that lacks this member. No other message tells a voter that its candidate has joined
+    /// another leader. Each epoch counts once, because the peers keep showing it while this member asks to join.
+    /// </summary>
+    private bool ShowsLaterQuorum(int rank)
+    {
+        if (context.Links.ReportOf(rank)?.Quorum is not { } quorum || quorum.Epoch <= Math.Max(_latestSeenEpoch, elector.Epoch))
+        {
+            return false;
+        }
+
+        _latestSeenEpoch = quorum.Epoch;
+        return !quorum.Ranks.Contains(context.Rank) && machine.Role != QuorumRole.Synchronizing;
     }
 
     private void OnPropose(string address, int from, ElectionMessage propose)
@@ -258,8 +309,12 @@ internal sealed class ElectionRoutes(
     {
         if (machine.Role == QuorumRole.Leader && ack.Epoch + 1 == elector.Epoch && !machine.Quorum.Contains(from))
         {
-            context.Rounds.BackOff(QuorumTimer.Settle);
-            context.Rounds.BackOff(QuorumTimer.Election);
+            if (!context.Disks.IsFailing(from))
+            {
+                context.Rounds.BackOff(QuorumTimer.Settle);
+                context.Rounds.BackOff(QuorumTimer.Election);
+            }
+
             if (_admission.TryAdmit(from))
             {
                 context.RequestTransition(Transition.Elect, $"the vote of mon.{context.Map.Members[from].Name} came late");

@@ -188,7 +188,7 @@ internal sealed class Elector(MachineContext context)
     /// <summary>Called when the election times out. Wins and returns true if a majority has voted for this member.</summary>
     public bool OnTimeout() => IsElecting && IsCandidate && _acks.Count >= context.Map.Majority && Win();
 
-    /// <summary>Wins and returns true if a majority, including every reachable member, has voted for this member.</summary>
+    /// <summary>Wins and returns true if a majority, including every reachable member with a working disk, has voted.</summary>
     public bool TryWin()
     {
         if (!IsElecting || !IsCandidate || _acks.Count < context.Map.Majority)
@@ -198,7 +198,7 @@ internal sealed class Elector(MachineContext context)
 
         for (var rank = 0; rank < context.Map.Members.Count; rank++)
         {
-            if (!_acks.ContainsKey(rank) && context.Links.IsLinked(rank))
+            if (!_acks.ContainsKey(rank) && context.Links.IsLinked(rank) && !context.Disks.IsFailing(rank))
             {
                 return false;
             }
@@ -232,6 +232,9 @@ internal sealed class Elector(MachineContext context)
             context.Send(from, Message(ElectionOperation.Propose));
         }
     }
+
+    /// <summary>Causes a sync, without changing the content of the store.</summary>
+    public void RewriteEpoch() => context.WriteDurably(EpochWrite());
 
     public ElectionMessage Message(ElectionOperation operation) => new()
     {
@@ -328,8 +331,8 @@ internal sealed class Elector(MachineContext context)
 
     private void DeclareVictory()
     {
-        Quorum = [.. _acks.Keys];
-        Metadata = new SortedDictionary<int, MemberTraits>(_acks);
+        Quorum = context.Disks.WithoutSpares(_acks.Keys);
+        Metadata = new SortedDictionary<int, MemberTraits>(Quorum.ToDictionary(static rank => rank, rank => _acks[rank]));
         _acks.Clear();
         _vote = null;
         _deferredVote = null;

@@ -47,6 +47,11 @@ internal sealed class Succession(MachineContext context, CandidateOrder order)
             return false;
         }
 
+        if (context.Disks.Handicap(rank) != context.Disks.Handicap(context.Rank))
+        {
+            return context.Disks.Handicap(rank) < context.Disks.Handicap(context.Rank) && !peon.IsInMinority;
+        }
+
         // Only members of the quorum have shown that they can vote. An outsider that answers pings may have a full disk.
         var voters = quorum.Count(member => !peon.Unlinked.Contains(member));
         if (order.IsDisallowed(rank) != order.IsDisallowed(context.Rank))

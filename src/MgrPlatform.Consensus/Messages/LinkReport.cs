@@ -1,3 +1,5 @@
+using MgrPlatform.Consensus.Members;
+
 namespace MgrPlatform.Consensus.Messages;
 
 /// <summary>What a member knows about its links to the others. Pings carry it. Older releases neither send nor read it.</summary>
@@ -7,9 +9,15 @@ namespace MgrPlatform.Consensus.Messages;
 /// <param name="IsInMinority">Whether the sender has links, but not to a majority, and so cannot win an election.</param>
 public sealed record LinkReport(uint MapEpoch, IReadOnlyList<int> Unheard, IReadOnlyList<int> Unlinked, bool IsInMinority)
 {
+    /// <summary>Null from releases before 0.9.0.</summary>
+    public DiskReport? Disk { get; init; }
+
+    /// <summary>The sender's quorum. Null if it is in none, and from releases before 0.9.0.</summary>
+    public FormedQuorum? Quorum { get; init; }
+
     public bool Equals(LinkReport? other) =>
         other is not null
-        && (MapEpoch, IsInMinority) == (other.MapEpoch, other.IsInMinority)
+        && (MapEpoch, IsInMinority, Disk, Quorum) == (other.MapEpoch, other.IsInMinority, other.Disk, other.Quorum)
         && Unheard.SequenceEqual(other.Unheard)
         && Unlinked.SequenceEqual(other.Unlinked);
 

@@ -14,6 +14,9 @@ internal sealed class LinkTable(MachineContext context)
     /// <summary>The report that this member last sent.</summary>
     public LinkReport? Own { get; private set; }
 
+    /// <summary>Whether a peer is in a quorum that does not include this member.</summary>
+    public bool SeesQuorum => context.OtherRanks.Any(rank => ReportOf(rank)?.Quorum?.Ranks.Contains(context.Rank) == false);
+
     /// <summary>Whether this member and the peer can talk both ways.</summary>
     public bool IsLinked(int rank)
     {
@@ -75,7 +78,11 @@ internal sealed class LinkTable(MachineContext context)
         var isSettled = context.Now - _connectedSince > context.Options.PingGrace * context.Peers.TimeoutFactor;
 
         var unheard = unlinked.FindAll(rank => Find(rank) is null);
-        var report = new LinkReport(context.Map.Epoch, unheard, unlinked, IsInMinority: isSettled && reach < context.Map.Majority);
+        var report = new LinkReport(context.Map.Epoch, unheard, unlinked, IsInMinority: isSettled && reach < context.Map.Majority)
+        {
+            Disk = context.Disks.Report(unlinked),
+            Quorum = context.Quorum,
+        };
         if (report == Own)
         {
             return;

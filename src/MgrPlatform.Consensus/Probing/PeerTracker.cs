@@ -22,7 +22,7 @@ internal sealed class PeerTracker(QuorumOptions options)
     /// <summary>The latency of this member's disk or of its slowest working link, whichever is higher.</summary>
     public TimeSpan OwnLatency { get; private set; }
 
-    /// <summary>The highest <see cref="OwnLatency"/> of this member and its reachable peers.</summary>
+    /// <summary>The highest <see cref="OwnLatency"/> of this member and the reachable peers that it waits for.</summary>
     public TimeSpan QuorumLatency { get; private set; }
 
     public void AddRoundTrip(string address, TimeSpan requested, TimeSpan now)
@@ -44,10 +44,11 @@ internal sealed class PeerTracker(QuorumOptions options)
 
     public void NoteLatency(string address, TimeSpan latency) => _reported[address] = Durations.Min(latency, SyncPings.MaxTimeout);
 
-    public void UpdateLatencies()
+    public void UpdateLatencies(TimeSpan disk, Func<string, bool> isWaitedFor)
     {
-        OwnLatency = _lastSeen.Keys.Select(RoundTrip).Append(Disk.Value).Max();
-        QuorumLatency = _lastSeen.Keys.Select(address => _reported.GetValueOrDefault(address)).Append(OwnLatency).Max();
+        var peers = _lastSeen.Keys.Where(isWaitedFor).ToList();
+        OwnLatency = peers.Select(RoundTrip).Append(disk).Max();
+        QuorumLatency = peers.Select(address => _reported.GetValueOrDefault(address)).Append(OwnLatency).Max();
     }
 
     /// <summary>Records a message from the peer. Returns true if the peer was unreachable until now.</summary>

@@ -37,10 +37,17 @@ internal sealed class PeerWatch(
 
     public void OnPing(string address, PingMessage ping)
     {
+        var rank = context.Map.RankOf(address);
+        var isFromDriver = ping is { Kind: PingKind.Stalled, Links: null };
+        if (!isFromDriver)
+        {
+            context.Disks.OnReport(rank, ping.Links?.Disk);
+        }
+
         if (ping.Links is { } report)
         {
             context.Links.OnReport(address, report);
-            elections.OnLinkReport(context.Map.RankOf(address));
+            elections.OnLinkReport(rank);
         }
 
         switch (ping.Kind)
@@ -48,7 +55,7 @@ internal sealed class PeerWatch(
             case PingKind.EchoRequest:
                 Send(address, ping with { Kind = PingKind.EchoReply });
                 break;
-            case PingKind.EchoReply:
+            case PingKind.EchoReply when !context.Disks.HasDelayed(rank, ping.Stamp):
                 context.Peers.AddRoundTrip(address, ping.Stamp, context.Now);
                 break;
             case PingKind.Latency:
@@ -58,7 +65,7 @@ internal sealed class PeerWatch(
                 context.Peers.NoteLatency(address, TimeSpan.Zero);
                 break;
             case PingKind.Stalled:
-                context.Rounds.NoteStall(ping.Stamp);
+                OnStalled(rank, ping.Stamp, isSync: isFromDriver);
                 break;
             default:
                 break;
@@ -72,6 +79,11 @@ internal sealed class PeerWatch(
         {
             context.Peers.Discount(blocked, context.Now);
             context.Rounds.NoteStall(blocked);
+        }
+
+        if (context.Disks.OnSynced(blocked))
+        {
+            context.Links.Update(); // The report must arrive before a proposal or a vote that waited for this sync.
         }
     }
 
@@ -98,6 +110,8 @@ internal sealed class PeerWatch(
 
         context.Links.Update();
         BrokenLinks.Update();
+        context.Disks.OnPingTime();
+        elections.TestFailingDisk();
         elections.YieldToBetterLeader();
         RequestEchoes(peers);
         ReportHold(peers);
@@ -108,6 +122,26 @@ internal sealed class PeerWatch(
     }
 
     private void Send(string address, PingMessage ping) => context.SendTo(address, ping with { Links = context.Links.Own });
+
+    private void OnStalled(int rank, TimeSpan age, bool isSync)
+    {
+        if (isSync && context.Disks.OnStalled(rank, age))
+        {
+            context.Links.Update();
+            elections.OnSyncOverdue(rank);
+        }
+
+        if (!context.Disks.IsIgnored(rank))
+        {
+            context.Rounds.NoteStall(age);
+        }
+    }
+
+    private bool IsWaitedFor(string address)
+    {
+        var rank = context.Map.RankOf(address);
+        return !context.Disks.IsIgnored(rank) && !context.Disks.IsSpare(rank);
+    }
 
     private void RequestEchoes(List<string> peers)
     {
@@ -133,14 +167,14 @@ internal sealed class PeerWatch(
         if (stall > TimeSpan.Zero)
         {
             context.Rounds.NoteStall(stall);
-            peers.ForEach(peer => context.SendTo(peer, new PingMessage(stall, PingKind.Stalled)));
+            peers.ForEach(peer => Send(peer, new PingMessage(stall, PingKind.Stalled)));
         }
     }
 
     private void SendPings(List<string> peers)
     {
         var wasSlow = context.Peers.OwnLatency > TimeSpan.Zero;
-        context.Peers.UpdateLatencies();
+        context.Peers.UpdateLatencies(context.Disks.OwnLatency, IsWaitedFor);
         var reportsLatency = wasSlow || context.Peers.OwnLatency > TimeSpan.Zero;
         var ping = reportsLatency ? new PingMessage(context.Peers.OwnLatency, PingKind.Latency) : new PingMessage(context.Now);
         foreach (var peer in peers.Where(peer => reportsLatency || context.Peers.NeedsPing(peer, context.Now)))

@@ -16,6 +16,7 @@ public static class SyncPings
     internal static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(12);
 
     private static readonly TimeSpan MinTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FailingTimeout = TimeSpan.FromSeconds(30);
 
     // A sync that includes a checkpoint of the store waits for the disk several times.
     private const int CheckpointFactor = 4;
@@ -25,6 +26,18 @@ public static class SyncPings
     /// this one. If the previous sync exceeded the maximum, the limit is short; otherwise that disk would stall the quorum each
     /// time its member rejoins.
     /// </summary>
-    public static TimeSpan Timeout(TimeSpan previousSync) =>
-        previousSync > MaxTimeout ? TimeSpan.FromSeconds(1) : Durations.Clamp(previousSync * CheckpointFactor, MinTimeout, MaxTimeout);
+    /// <param name="isFailing">
+    /// See <see cref="QuorumMachine.IsDiskFailing"/>. The others wait for such a member only if they need it, so the limit is long.
+    /// </param>
+    public static TimeSpan Timeout(TimeSpan previousSync, bool isFailing = false)
+    {
+        if (isFailing)
+        {
+            return FailingTimeout;
+        }
+
+        return previousSync > MaxTimeout
+            ? TimeSpan.FromSeconds(1)
+            : Durations.Clamp(previousSync * CheckpointFactor, MinTimeout, MaxTimeout);
+    }
 }

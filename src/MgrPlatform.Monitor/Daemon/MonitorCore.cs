@@ -57,6 +57,7 @@ public sealed class MonitorCore
         _subscriptions = new SubscriptionDispatcher(_monitor);
         var machine = new QuorumMachine(identity.ToQuorum(), quorum, new QuorumStore(store), new QuorumCodec());
         _monitor.BrokenLinks = () => machine.BrokenLinks;
+        _monitor.FailingDisks = () => machine.FailingDisks;
         _quorum = new QuorumDriver(_monitor, machine, _proposals, _requests, _subscriptions, _replies);
     }
 
@@ -90,6 +91,8 @@ public sealed class MonitorCore
 
     /// <summary>The monitors that the driver pings while it waits for the disk.</summary>
     internal IReadOnlyList<string> ListPingTargets() => _quorum.ListPingTargets();
+
+    internal bool IsDiskFailing => _quorum.IsDiskFailing;
 
     private void Take(MonitorInput input)
     {

@@ -359,7 +359,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         var number = _unsynced;
         _unsynced = 0;
         _syncBy = null;
-        Step(new MonitorInput.Stored(number, _syncs.Run(_store.Sync, _core.ListPingTargets())));
+        Step(new MonitorInput.Stored(number, _syncs.Run(_store.Sync, _core.ListPingTargets(), _core.IsDiskFailing)));
     }
 
     private void Step(MonitorInput input)

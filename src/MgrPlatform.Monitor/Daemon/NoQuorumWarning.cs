@@ -39,6 +39,11 @@ internal sealed class NoQuorumWarning(MonitorContext monitor, QuorumMachine mach
             return $"this monitor is not in a quorum: check the network and the firewall between {broken}";
         }
 
+        if (machine.IsDiskFailing && machine.SeesQuorum)
+        {
+            return "this monitor is not in the quorum because its disk is too slow; it joins when its syncs are fast again. Check the disk";
+        }
+
         var silent = string.Join(", ", machine.Silent.Select(static member => $"mon.{member.Name} ({member.Address})"));
         return string.Create(
             CultureInfo.InvariantCulture,

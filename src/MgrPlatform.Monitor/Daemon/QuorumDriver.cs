@@ -45,6 +45,8 @@ internal sealed partial class QuorumDriver
 
     public TimeSpan DiskLatency => _machine.DiskLatency;
 
+    public bool IsDiskFailing => _machine.IsDiskFailing;
+
     /// <summary>The rank of the monitor at this address; -1 if the map has none.</summary>
     public int RankOf(string address) => _machine.Map.RankOf(address);
 
@@ -207,8 +209,10 @@ internal sealed partial class QuorumDriver
         _wasReadable = false;
         UpdateContext();
 
-        // A monitor that a broken link keeps out probes and syncs every second. NoQuorumWarning reports the cause instead.
-        var isRoutine = !wasInQuorum && changed.Role is QuorumRole.Probing or QuorumRole.Synchronizing && _machine.BrokenLinks.Any();
+        // A monitor that a broken link or its disk keeps out probes and syncs every second. NoQuorumWarning reports the cause instead.
+        var isRoutine = !wasInQuorum
+            && changed.Role is QuorumRole.Probing or QuorumRole.Synchronizing
+            && (_machine.IsDiskFailing || _machine.BrokenLinks.Any());
         _monitor.Effects.Add(new MonitorEffect.Report(
             isRoutine ? LogLevel.Debug : LogLevel.Information,
             $"{_monitor.State}, epoch {changed.Epoch}"

@@ -33,10 +33,10 @@ internal sealed partial class SyncPinger : IDisposable
     public void Start() => _thread.Start();
 
     /// <summary>Runs the sync on the caller's thread, and returns how long it took.</summary>
-    public TimeSpan Run(Action sync, IReadOnlyList<string> peers)
+    public TimeSpan Run(Action sync, IReadOnlyList<string> peers, bool isDiskFailing = false)
     {
         var began = _time.GetTimestamp();
-        Volatile.Write(ref _running, new RunningSync(began, SyncPings.Timeout(_previous), peers));
+        Volatile.Write(ref _running, new RunningSync(began, SyncPings.Timeout(_previous, isDiskFailing), peers));
         _hasWork.Set();
         try
         {

@@ -69,7 +69,7 @@ internal static class WireMapping
         },
         MMonPing ping => new PingMessage(ping.Stamp.ToTimeSpan(), (PingKind)ping.Operation)
         {
-            Links = ping.Links is { } links ? new LinkReport(links.MapEpoch, links.Unheard, links.Unlinked, links.IsInMinority) : null,
+            Links = ping.Links is { } links ? FromWire(links) : null,
         },
         _ => null,
     };
@@ -125,7 +125,7 @@ internal static class WireMapping
             new EntityInstance(EntityType.Monitor, -1), EntityAddress.None),
         PingMessage ping => new MMonPing((MonPingOperation)ping.Kind, UTime.From(ping.Stamp), null, 0)
         {
-            Links = ping.Links is { } links ? new MonLinkReport(links.MapEpoch, links.Unheard, links.Unlinked, links.IsInMinority) : null,
+            Links = ping.Links is { } links ? ToWire(links) : null,
         },
         JoinMessage join => new MMonJoin(
             0, join.Fsid, join.Name, ownAddresses, new SortedDictionary<string, string>(), ForceLocation: false),
@@ -135,6 +135,31 @@ internal static class WireMapping
     public static Message StalledPing(TimeSpan age) => ToWire(new PingMessage(age, PingKind.Stalled), EntityAddressVector.Empty);
 
     private static QuorumMap? Map(MonMap? map) => map is null ? null : QuorumCodec.ToQuorum(map);
+
+    private static LinkReport FromWire(MonLinkReport links)
+    {
+        var report = new LinkReport(links.MapEpoch, links.Unheard, links.Unlinked, links.IsInMinority);
+        return links.State is not { } state ? report : report with
+        {
+            Disk = new DiskReport(
+                state.IsDiskFailing,
+                state.NeedsFailingDisk,
+                TimeSpan.FromMilliseconds(state.SyncMilliseconds),
+                TimeSpan.FromMilliseconds(state.SyncLimitMilliseconds)),
+            Quorum = state.Quorum.Count > 0 ? new FormedQuorum(state.ElectionEpoch, state.Quorum) : null,
+        };
+    }
+
+    private static MonLinkReport ToWire(LinkReport links) => new(links.MapEpoch, links.Unheard, links.Unlinked, links.IsInMinority)
+    {
+        State = links.Disk is not { } disk ? null : new MonStateReport(
+            disk.IsFailing,
+            disk.NeedsFailingDisk,
+            (uint)disk.SyncTime.TotalMilliseconds,
+            (uint)disk.SyncLimit.TotalMilliseconds,
+            links.Quorum?.Epoch ?? 0,
+            links.Quorum?.Ranks ?? []),
+    };
 
     /// <summary>
     /// Encodes the unreachable monitors as Ceph's connectivity scores. Only one report is used, which lists them as down.

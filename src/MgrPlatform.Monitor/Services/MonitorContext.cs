@@ -300,6 +300,9 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     /// <summary>Lists the names of running monitors that cannot talk to each other. The core sets it.</summary>
     internal Func<IEnumerable<(string One, string Other)>> BrokenLinks { get; set; } = static () => [];
 
+    /// <summary>The monitors whose disks are so slow that a quorum avoids them, with the longest sync of each.</summary>
+    internal Func<IEnumerable<(string Name, TimeSpan Sync)>> FailingDisks { get; set; } = static () => [];
+
     internal void Configure(ConfigSnapshot config)
     {
         if (config == _announced)

@@ -1,9 +1,11 @@
+using MgrPlatform.Consensus.Members;
 using MgrPlatform.Consensus.Messages;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Quorum;
 using MgrPlatform.Wire.Primitives;
 
@@ -35,6 +37,37 @@ public sealed class SlowDiskTests
             cluster.Pass(TimeSpan.FromSeconds(seconds));
             return cluster.Connect("c").Run("health", "detail", "detail").Output;
         }
+    }
+
+    [Fact]
+    public void Health_names_a_monitor_that_is_left_out_because_of_its_disk()
+    {
+        var cluster = new TestCluster(3).Start();
+        cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(8)));
+        cluster.Pass(TimeSpan.FromSeconds(9));
+
+        var health = cluster.Connect("c").Run("health", "detail", "detail").Output;
+
+        Assert.Contains("MON_DISK_SLOW: mon a is slow to write to disk\n    mon.a took at least 8 s", health, StringComparison.Ordinal);
+        Assert.Contains("1/3 mons down, quorum b,c", health, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_state_report_of_format_1_follows_the_link_report()
+    {
+        var stored = Convert.FromHexString(
+            "06" + "0000000000000000" + "00000000" + "29000000" + "01" + "07000000" + "00000000" + "00000000" + "00"
+            + "01" + "01" + "00" + "401F0000" + "E8030000" + "0C000000" + "020000000100000002000000");
+        var links = new LinkReport(7, [], [], IsInMinority: false)
+        {
+            Disk = new DiskReport(IsFailing: true, NeedsFailingDisk: false, TimeSpan.FromSeconds(8), TimeSpan.FromSeconds(1)),
+            Quorum = new FormedQuorum(12, [1, 2]),
+        };
+        var ping = new PingMessage(TimeSpan.Zero, PingKind.LinksChanged) { Links = links };
+        var reader = new WireReader(stored);
+
+        Assert.Equal(ping, WireMapping.FromWire(MMonPing.Decode(ref reader, 1)));
+        Assert.Equal(stored, MessageCodec.EncodeFront(WireMapping.ToWire(ping, EntityAddressVector.Empty), Features.Default).ToArray());
     }
 
     [Fact]

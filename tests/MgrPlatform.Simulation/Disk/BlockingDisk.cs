@@ -45,7 +45,7 @@ public sealed class BlockingDisk(MemberProcess process, Cluster cluster, Func<Ti
             return;
         }
 
-        if (process.IsRunning && age >= SyncPings.Negligible && age < SyncPings.Timeout(_previous))
+        if (process.IsRunning && age >= SyncPings.Negligible && age < SyncPings.Timeout(_previous, process.Member!.View.IsDiskFailing))
         {
             foreach (var peer in process.Member!.View.Map.Members.Where(peer => peer.Address != process.Address))
             {

@@ -68,7 +68,7 @@ public sealed class BadDiskCheck
         }
 
         cuts.Repair();
-        if (_scenario.BadDisks.All(static disk => disk.Pattern != DiskPattern.Hanging && disk.Sync.TotalSeconds <= 8))
+        if (_scenario.BadDisks.All(static disk => disk.Pattern != DiskPattern.Hanging && disk.Sync.TotalSeconds <= 15))
         {
             CheckNeeded();
         }
@@ -186,7 +186,8 @@ public sealed class BadDiskCheck
     {
         if (!condition)
         {
-            throw new InvariantException($"(progress) {otherwise} at {_cluster.Events.Now.TotalSeconds:0} s: {Liveness.Describe(_cluster)}");
+            var seconds = (int)_cluster.Events.Now.TotalSeconds;
+            throw new InvariantException($"(progress) {otherwise} at {seconds} s: {Liveness.Describe(_cluster)}");
         }
     }
 }

@@ -19,6 +19,8 @@ internal sealed class KeyValueView(QuorumMachine machine, Func<int> waiting, Mem
 
     public override ulong AcceptedPn => machine.AcceptedPn;
 
+    public override bool IsDiskFailing => machine.IsDiskFailing;
+
     public override int Waiting => waiting();
 
     public override bool IsReadable(TimeSpan now) => setup.Bug.IsReadable(machine, now, setup.Host);

@@ -20,6 +20,8 @@ public abstract class MemberView
 
     public abstract ulong AcceptedPn { get; }
 
+    public abstract bool IsDiskFailing { get; }
+
     /// <summary>Requests that wait here or elsewhere for an answer.</summary>
     public abstract int Waiting { get; }
 

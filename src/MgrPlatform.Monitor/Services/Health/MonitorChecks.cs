@@ -11,7 +11,7 @@ internal static class MonitorChecks
     private const string ClockSkew = "MON_CLOCK_SKEW";
     private const string OldVersion = "DAEMON_OLD_VERSION";
 
-    private static readonly string[] FromMemberReports = ["MON_DISK_CRIT", "MON_DISK_LOW", "MON_DISK_BIG", "MON_DISK_SLOW", "SLOW_OPS"];
+    private static readonly string[] FromMemberReports = ["MON_DISK_CRIT", "MON_DISK_LOW", "MON_DISK_BIG", SlowDisk.Code, "SLOW_OPS"];
 
     /// <param name="committed">
     /// The current checks. After an election, each stays until the reports that it depends on have arrived. Clearing it even briefly
@@ -62,6 +62,11 @@ internal static class MonitorChecks
             }
         }
 
+        if (SlowDisk.Check(monitor, members) is { } slowDisks)
+        {
+            checks.TryAdd(SlowDisk.Code, slowDisks);
+        }
+
         return checks;
     }
 
@@ -103,9 +108,6 @@ internal static class MonitorChecks
             report.Space.AvailablePercent <= options.DataAvailableWarn && report.Space.AvailablePercent > options.DataAvailableCritical);
         Add("MON_DISK_BIG", HealthSeverity.Warning, "using a lot of disk space", Taken, report =>
             report.Space.StoreBytes > options.DataSizeWarn);
-        Add("MON_DISK_SLOW", HealthSeverity.Warning, "slow to write to disk", SyncTime, static report => report.SlowSyncMilliseconds > 0);
-
-        static string SyncTime(MemberReport report) => $"takes about {report.SlowSyncMilliseconds} ms to sync its store";
 
         string Available(MemberReport report) => $"has {report.Space.AvailablePercent}% avail";
 

@@ -1,4 +1,6 @@
 using MgrPlatform.Monitor.Events;
+using MgrPlatform.Monitor.Services.Monmap;
+using MgrPlatform.Wire.Maps.Health;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Monitor.Services.Health;
@@ -9,6 +11,8 @@ namespace MgrPlatform.Monitor.Services.Health;
 /// </summary>
 internal sealed class SlowDisk(MonitorContext monitor)
 {
+    public const string Code = "MON_DISK_SLOW";
+
     private static readonly TimeSpan Threshold = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ClearDelay = TimeSpan.FromSeconds(30);
 
@@ -17,6 +21,30 @@ internal sealed class SlowDisk(MonitorContext monitor)
 
     /// <summary>The sync latency; 0 unless the disk is slow.</summary>
     public long SyncMilliseconds => monitor.Elapsed >= _clearAt ? 0 : _milliseconds;
+
+    /// <summary>Builds the check from the reports of the quorum's members, and from the pings of the monitors that it leaves out.</summary>
+    public static HealthCheck? Check(MonitorContext monitor, IReadOnlyDictionary<string, MemberReport> members)
+    {
+        var syncs = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (name, report) in members.Where(static member => member.Value.SlowSyncMilliseconds > 0))
+        {
+            syncs[name] = $"takes about {report.SlowSyncMilliseconds} ms to sync its store{DevicesOf(monitor, name)}";
+        }
+
+        var inQuorum = monitor.Quorum.Select(rank => monitor.MonMap.Ranks[rank]).ToHashSet();
+        foreach (var (name, sync) in monitor.FailingDisks().Where(disk => !inQuorum.Contains(disk.Name)))
+        {
+            syncs[name] = $"took at least {(long)sync.TotalSeconds} s to sync its store{DevicesOf(monitor, name)}; "
+                + "it stays out of the quorum until its disk is fast again or a majority needs it";
+        }
+
+        var (plural, verb) = syncs.Count == 1 ? ("", "is") : ("s", "are");
+        return syncs.Count == 0 ? null : new HealthCheck(
+            HealthSeverity.Warning,
+            $"mon{plural} {string.Join(',', syncs.Keys)} {verb} slow to write to disk",
+            [.. syncs.Select(static member => $"mon.{member.Key} {member.Value}")],
+            syncs.Count);
+    }
 
     public void Note(TimeSpan latency)
     {
@@ -35,5 +63,15 @@ internal sealed class SlowDisk(MonitorContext monitor)
         }
 
         _clearAt = null;
+    }
+
+    /// <summary>Returns text such as " on sda of node1", or nothing if the store is not on a block device.</summary>
+    private static string DevicesOf(MonitorContext monitor, string name)
+    {
+        var rank = monitor.MonMap.Ranks.ToList().IndexOf(name);
+        var metadata = monitor.Service<MonmapService>().Metadata.GetValueOrDefault(rank);
+        return metadata?.GetValueOrDefault("devices") is { Length: > 0 } devices
+            ? $" on {devices} of {metadata.GetValueOrDefault("hostname")}"
+            : "";
     }
 }

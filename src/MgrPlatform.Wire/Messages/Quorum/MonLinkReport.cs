@@ -11,6 +11,9 @@ public sealed record MonLinkReport(uint MapEpoch, IReadOnlyList<int> Unheard, IR
     // Ceph's padding consists of zeros.
     private const byte Format = 1;
 
+    /// <summary>Follows the other fields from 0.9.0 on. Older releases do not read that far.</summary>
+    public MonStateReport? State { get; init; }
+
     /// <summary>Returns null for plain padding and for an unknown format.</summary>
     internal static MonLinkReport? FromPadding(ReadOnlyMemory<byte> padding)
     {
@@ -20,7 +23,10 @@ public sealed record MonLinkReport(uint MapEpoch, IReadOnlyList<int> Unheard, IR
         }
 
         var reader = new WireReader(padding[1..]);
-        return new MonLinkReport(reader.ReadUInt32(), reader.ReadList(Codecs.Int32), reader.ReadList(Codecs.Int32), reader.ReadBool());
+        return new MonLinkReport(reader.ReadUInt32(), reader.ReadList(Codecs.Int32), reader.ReadList(Codecs.Int32), reader.ReadBool())
+        {
+            State = reader.Remaining > 0 ? MonStateReport.Decode(ref reader) : null,
+        };
     }
 
     internal void Encode(WireWriter writer)
@@ -30,5 +36,6 @@ public sealed record MonLinkReport(uint MapEpoch, IReadOnlyList<int> Unheard, IR
         writer.WriteList(Unheard, Codecs.Int32);
         writer.WriteList(Unlinked, Codecs.Int32);
         writer.WriteBool(IsInMinority);
+        State?.Encode(writer);
     }
 }
