@@ -65,10 +65,14 @@ public sealed record MessengerOptions
     public int Accepted { get; init; } = 100_000;
 
     /// <summary>The maximum number of accepted connections that have no session yet. Beyond it, the oldest is closed.</summary>
-    public int Unauthenticated { get; init; } = 512;
+    /// <remarks>
+    /// After a failover, all daemons of a cluster connect within a second, and those of a large host share one address. With a lower
+    /// limit, their retries displace handshakes that are nearly finished.
+    /// </remarks>
+    public int Unauthenticated { get; init; } = 16_384;
 
     /// <summary>The limit on such connections from one IP address. Beyond it, the oldest from that address is closed.</summary>
-    public int UnauthenticatedPerAddress { get; init; } = 256;
+    public int UnauthenticatedPerAddress { get; init; } = 4096;
 
     /// <summary>Small messages are combined into one socket write of up to about this many bytes.</summary>
     public int WriteBatch { get; init; } = 128 * 1024;

@@ -25,7 +25,7 @@ public abstract class OsdFleet : IAsyncDisposable
     /// <summary>A listening socket, and both ends of two connections.</summary>
     public const int FilesPerOsd = 5;
 
-    // A monitor accepts 256 unauthenticated connections from one address.
+    // All simulated OSDs share one address, and a monitor with a low open-file limit accepts few handshakes from each.
     private const int MaxHandshakes = 64;
     private const int MaxCalls = 256;
 

@@ -20,11 +20,8 @@ namespace MgrPlatform.Manager.Term;
 /// <summary>The endpoint that daemons and clients connect to. It passes their reports and commands on to the term.</summary>
 internal sealed partial class TermServer : IDaemonServerOwner, IAsyncDisposable
 {
-    // After a failover, all daemons of a cluster connect within a second, and those of a large host share one address.
     private static readonly MessengerOptions Incoming = MessengerOptions.Default with
     {
-        Unauthenticated = 8192,
-        UnauthenticatedPerAddress = 4096,
         Tick = AlignedTimers.IdlePeriod, // A tick visits every session, and lossy ones have no acknowledgements to send.
         TicksPerLossyCheck = 3,
 

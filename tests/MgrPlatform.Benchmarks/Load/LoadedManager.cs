@@ -51,7 +51,7 @@ internal sealed class LoadedManager : IDaemonServerOwner, IAsyncDisposable
         _server = new DaemonServer(_index, new DaemonServerOptions(), this, TimeProvider.System, Loggers.CreateLogger<DaemonServer>());
         _endpoint = new MessengerEndpoint(
             new LocalEntity(EntityType.Manager, EntityAddressVector.Empty, MessengerEndpoint.NewNonce()),
-            MessengerOptions.Default with { Unauthenticated = 8192, UnauthenticatedPerAddress = 4096 },
+            MessengerOptions.Default,
             new SocketTransport(),
             TimeProvider.System,
             Loggers.CreateLogger<MessengerEndpoint>());
