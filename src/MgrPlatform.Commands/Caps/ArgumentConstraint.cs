@@ -22,13 +22,14 @@ public sealed class ArgumentConstraint
 
     /// <summary>
     /// The whole argument must match. As in Ceph, an invalid pattern matches nothing. Neither does one that cannot run in linear
-    /// time.
+    /// time. A pattern may match in Ceph's POSIX syntax or in that of .NET, on which keys of mgrp 0.8.0 and earlier can rely.
     /// </summary>
     /// <remarks>The pattern is compiled on first use, because that takes milliseconds and most patterns are never used.</remarks>
     public static ArgumentConstraint Fits(string pattern)
     {
-        var regex = new Lazy<Regex?>(() => Compile(pattern));
-        return new ArgumentConstraint("regex " + pattern, text => regex.Value?.IsMatch(text) ?? false);
+        var readings = new Lazy<Regex[]>(
+            () => [.. new[] { PosixPattern.Translate(pattern), pattern }.OfType<string>().Distinct().Select(Compile).OfType<Regex>()]);
+        return new ArgumentConstraint("regex " + pattern, text => readings.Value.Any(regex => regex.IsMatch(text)));
     }
 
     public bool Holds(string argument) => _matches(argument);

@@ -31,8 +31,12 @@ public sealed record CapGrant(string Service, string Command, string Profile, Ca
             Constraints = constraints.ToDictionary(static pair => pair.Argument, static pair => pair.Constraint, StringComparer.Ordinal),
         };
 
-    public bool ConstraintsHold(IReadOnlyDictionary<string, string> arguments) =>
-        Constraints.All(constraint => arguments.TryGetValue(constraint.Key, out var value) && constraint.Value.Holds(value));
+    /// <param name="arguments">The arguments as the client sent them, which keys of mgrp 0.8.0 and earlier are written for.</param>
+    /// <param name="cephSpellings">See <see cref="CephSpelling"/>.</param>
+    public bool ConstraintsHold(IReadOnlyDictionary<string, string> arguments, IReadOnlyDictionary<string, string>? cephSpellings) =>
+        Constraints.All(constraint =>
+            (arguments.TryGetValue(constraint.Key, out var sent) && constraint.Value.Holds(sent))
+            || (cephSpellings?.GetValueOrDefault(constraint.Key) is { } spelled && constraint.Value.Holds(spelled)));
 
     /// <summary>Whether the grant applies to a client with this address.</summary>
     public bool Reaches(IPAddress? address) => Network?.Contains(address) ?? true;

@@ -46,6 +46,10 @@ public sealed record CommandDeclaration(string Signature, string Description, st
         }
     }
 
+    /// <summary>Whether the command has an argument with this name and this type, such as <c>CephBool</c>.</summary>
+    internal bool Declares(string name, string type) =>
+        Parts.Select(static part => part.Split(',')).Any(each => each.Contains("name=" + name) && each.Contains("type=" + type));
+
     /// <summary>Converts a command from a manager's beacon.</summary>
     public static CommandDeclaration From(MonCommand command) =>
         new(command.Signature, command.Help, command.Permissions) { Service = command.Module, Flags = (CommandFlags)command.Flags };

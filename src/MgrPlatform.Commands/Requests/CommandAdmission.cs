@@ -1,3 +1,5 @@
+using MgrPlatform.Commands.Caps;
+
 namespace MgrPlatform.Commands;
 
 /// <summary>Checks a command's arguments against its declaration, and the sender's caps against the declared permission.</summary>
@@ -43,7 +45,9 @@ public static class CommandAdmission
         var needs = isAdmin ? CommandPermission.Everything : entry.Declaration.Permission;
         var asked = new CommandPermission(entry.Module, entry.Prefix, binding.Arguments, needs)
         {
-            Service = entry.Service, SecretNames = entry.Declaration.SecretNames,
+            Service = entry.Service,
+            SecretNames = entry.Declaration.SecretNames,
+            CephSpellings = CephSpelling.Of(entry.Declaration, binding.Arguments),
         };
         return request.Caller.IsAllowed(asked) ? null : CommandResult.Failure(
             Errno.AccessDenied,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Commands.Caps;
 
 namespace MgrPlatform.Commands;
 
@@ -12,6 +13,9 @@ public sealed record CommandPermission(
 
     /// <inheritdoc cref="CommandDeclaration.Service"/>
     public string Service { get; init; } = "mgr";
+
+    /// <summary>See <see cref="CephSpelling"/>.</summary>
+    public IReadOnlyDictionary<string, string>? CephSpellings { get; init; }
 
     /// <summary>The arguments that the audit log must not show.</summary>
     public ImmutableArray<string> SecretNames { get; init; } = [];

@@ -9,4 +9,8 @@ namespace MgrPlatform.Manager.Caps;
 /// <param name="Needs">The required permissions, a subset of <c>rwx</c>.</param>
 /// <param name="Address">Where the caller is; null when that is not known.</param>
 internal sealed record CommandClaim(
-    string Service, string Module, string Prefix, IReadOnlyDictionary<string, string> Arguments, string Needs, IPAddress? Address);
+    string Service, string Module, string Prefix, IReadOnlyDictionary<string, string> Arguments, string Needs, IPAddress? Address)
+{
+    /// <summary>See <see cref="MgrPlatform.Commands.Caps.CephSpelling"/>.</summary>
+    public IReadOnlyDictionary<string, string>? CephSpellings { get; init; }
+}

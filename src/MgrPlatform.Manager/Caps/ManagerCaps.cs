@@ -46,7 +46,7 @@ internal sealed class ManagerCaps
         && (grant.Command.Length == 0 || grant.Command == claim.Prefix)
 
         // Only a module knows what its commands' arguments mean, so it checks their constraints in a second claim without a prefix.
-        && ((grant.Module.Length > 0 && claim.Prefix.Length > 0) || grant.ConstraintsHold(claim.Arguments));
+        && ((grant.Module.Length > 0 && claim.Prefix.Length > 0) || grant.ConstraintsHold(claim.Arguments, claim.CephSpellings));
 
     private static IEnumerable<CapGrant> Expand(CapGrant grant) => grant.Profile switch
     {

@@ -35,5 +35,8 @@ internal static class PeerAccess
 
     // Ceph's name for the service of all modules is "py", regardless of their language.
     private static CommandClaim Claim(CommandPermission asked, IPAddress? from) =>
-        new(asked.Module.Length > 0 ? "py" : asked.Service, asked.Module, asked.Prefix, asked.Arguments, asked.Permission, from);
+        new(asked.Module.Length > 0 ? "py" : asked.Service, asked.Module, asked.Prefix, asked.Arguments, asked.Permission, from)
+        {
+            CephSpellings = asked.CephSpellings,
+        };
 }

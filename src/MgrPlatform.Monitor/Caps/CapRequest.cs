@@ -15,6 +15,9 @@ public sealed record CapRequest(EntityName Name, string Service, string Command,
 {
     public IReadOnlyDictionary<string, string> Arguments { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
+    /// <summary>See <see cref="CephSpelling"/>.</summary>
+    public IReadOnlyDictionary<string, string>? CephSpellings { get; init; }
+
     /// <summary>
     /// The file system that the action changes, so that grants for other file systems do not count. It is empty for a change that
     /// needs a grant for all file systems, and null if the action changes none.

@@ -95,7 +95,7 @@ public sealed class MonitorCaps
 
         if (grant.Command.Length > 0)
         {
-            return grant.Command == request.Command && grant.ConstraintsHold(request.Arguments);
+            return grant.Command == request.Command && grant.ConstraintsHold(request.Arguments, request.CephSpellings);
         }
 
         return request.Service != SecretService;

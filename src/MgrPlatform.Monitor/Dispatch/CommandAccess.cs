@@ -56,9 +56,11 @@ internal static class CommandAccess
     private static CapRequest Request(CommandDeclaration command, CommandCall call)
     {
         var needed = CapParser.Needs(command.Permission);
+        var arguments = call.Arguments.ToTexts(command);
         return new CapRequest(call.Session.Name, command.Service, call.Arguments.Prefix, needed, call.Session.Socket.EndPoint?.Address)
         {
-            Arguments = call.Arguments.ToTexts(command),
+            Arguments = arguments,
+            CephSpellings = CephSpelling.Of(command, arguments),
         };
     }
 }
