@@ -16,7 +16,9 @@ _FAULT = re.compile("FAILED ceph_assert|ceph_abort_msg|Assertion .* failed")
 _RELEASE = re.compile(r"^ ceph version (\d+\.\d+)\.", re.MULTILINE)
 _ASSERTION = re.compile(r"In function '[^(\n]*?(?P<function>[\w:~]+)\(.*\n.*?(?P<fault>(?:ceph_assert|ceph_abort_msg)\(.*)")
 # The first frame is the signal handler.
-_SIGNAL = re.compile(r"Caught signal \((?P<fault>Segmentation fault)\).*\n(?:.*\n){3} 2: \((?P<function>[\w:~]+)\(")
+_SIGNAL = re.compile(r"Caught signal \((?P<fault>Segmentation fault)\).*\n(?:.*\n){3} 2: (?:\((?P<function>[\w:~]+)\()?")
+# The fault is in one of the functions that this one calls, so it names the crash from any of the first frames.
+_CALLER = re.compile(r"^ [2-6]: \((?P<function>MDCache::kick_find_ino_peers)\(", re.MULTILINE)
 
 
 class Signature(NamedTuple):
@@ -33,6 +35,7 @@ _KNOWN = {
     # A peer reconnects to the reused port of an MDS that is still starting.
     Signature("mds", "16.2", "Segmentation fault", "ProtocolV2::handle_auth_request"): "also seen under ceph-mon",
     Signature("mds", "20.2", "Segmentation fault", "ProtocolV2::handle_auth_request"): "also seen under ceph-mon",
+    Signature("mds", "16.2", "Segmentation fault", "MDCache::kick_find_ino_peers"): "also seen under ceph-mon",
 }
 
 
@@ -76,4 +79,6 @@ def _find_signature(daemon: str, output: str) -> Optional[Signature]:
     release = _RELEASE.search(output)
     if not place or not release:
         return None
-    return Signature(daemon.partition(".")[0], release[1], place["fault"], place["function"])
+    caller = _CALLER.search(output, place.start()) if place["fault"] == "Segmentation fault" else None
+    function = (caller or place)["function"]
+    return Signature(daemon.partition(".")[0], release[1], place["fault"], function) if function else None

@@ -13,7 +13,7 @@ from ..journal import Journal
 from ..machines import CONTROL_ADDRESS, Machines
 from ..runner import Step, Thrasher
 from ..topology import Topology
-from . import state
+from . import mds_evidence, state
 from .file_system import FileSystem
 from .fs_map import STATES
 from .generator import POOL
@@ -90,6 +90,13 @@ class ServiceThrasher(Thrasher):
             "restore": self._restore,
         })
         return self
+
+    def __exit__(self, error_type: Optional[type], *details: object) -> None:
+        # This comes first, because closing the mounts can release a stuck MDS.
+        if error_type:
+            for verdict in mds_evidence.save(self.cluster):
+                print(f"{verdict}; see {mds_evidence.FILE_NAME}", flush=True)
+        super().__exit__(error_type, *details)
 
     def perform(self, action: str) -> Step:
         step = super().perform(action)
