@@ -37,6 +37,8 @@ public static class ManagerKeys
     public static readonly OptionKey<double> SlowPingMilliseconds = Runtime.Real("mon_warn_on_slow_ping_time");
     public static readonly OptionKey<double> SlowPingRatio = Runtime.Real("mon_warn_on_slow_ping_ratio");
     public static readonly OptionKey<int> HeartbeatGraceSeconds = Runtime.Whole<int>("osd_heartbeat_grace");
+    public static readonly OptionKey<TimeSpan> HeartbeatStale = Runtime.Seconds("osd_heartbeat_stale");
+    public static readonly OptionKey<TimeSpan> HeartbeatReportStale = Runtime.Seconds("osd_mon_heartbeat_stat_stale");
     public static readonly OptionKey<string> ReporterSubtreeLevel = Runtime.Text("mon_osd_reporter_subtree_level");
     public static readonly OptionKey<long> RepairedReadsLimit = Runtime.Whole<long>("mon_osd_warn_num_repaired");
     public static readonly OptionKey<long> SkewMinObjects = Runtime.Whole<long>("mon_pg_warn_min_objects");

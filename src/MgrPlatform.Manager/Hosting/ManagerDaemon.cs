@@ -75,7 +75,10 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         _running.Noticed += notice => Log.Notice(_logger, notice);
         _running.Changed += FollowOptions;
         FollowOptions();
-        _tell = new ManagerTellCommands(_running, Status, Counters);
+        _tell = new ManagerTellCommands(_running, Status, Counters)
+        {
+            Network = () => _term is { } term ? new OsdNetwork(term.PublishedStatistics.Osds, _time.GetUtcNow()) : null,
+        };
         _meter = ManagerMeter.Create(_identity.ManagerId, Counters);
         _machine = new RoleMachine(options.Role, options.Configuration.Name.Id, monitors.Maps.MonMap!.Fsid);
         _queries = new MonitorQueries(monitors, login.Facts, Post, _time, _logger);

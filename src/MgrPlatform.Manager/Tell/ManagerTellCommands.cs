@@ -14,6 +14,9 @@ internal sealed class ManagerTellCommands(RunningOptions options, Func<ManagerSt
 {
     public CommandsInFlight InFlight { get; } = new(TimeProvider.System);
 
+    /// <summary>Returns the OSDs' heartbeat times, or null unless this manager is active.</summary>
+    public Func<OsdNetwork?> Network { get; init; } = static () => null;
+
     /// <summary>Merges these commands with others. On a name conflict these are listed, because they are handled first.</summary>
     public static CommandTable With(CommandTable others) => CommandCatalog.ManagerTell.Table.Or(others);
 
@@ -48,6 +51,8 @@ internal sealed class ManagerTellCommands(RunningOptions options, Func<ManagerSt
         "counter dump" => PerfTellCommands.WithLabels(call, PerfTellCommands.Dump(call, counters())),
         "counter schema" => PerfTellCommands.WithLabels(call, PerfTellCommands.Schema(call, counters())),
         "dump_ops_in_flight" => InFlight.Reply(call),
+        "dump_osd_network" => Network()?.Reply(call, options.Current)
+            ?? CommandResult.Failure(Errno.Invalid, "only the active manager has the OSDs' reports; 'ceph mgr stat' names it"),
         "injectargs" => ConfigTellCommands.Inject(call, options),
         "perf dump" => PerfTellCommands.Dump(call, counters()),
         "perf schema" => PerfTellCommands.Schema(call, counters()),

@@ -4,6 +4,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Tell;
+using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Tests.Tell;
@@ -64,6 +65,29 @@ public sealed class ManagerTellCommandsTests
 
         Assert.Equal("mgr_stats_threshold = '4' ", Ask("config unset", ("var", "mgr_stats_threshold")).Status);
         Assert.Equal("", Ask("config unset", ("var", "mgr_stats_threshold")).Status);
+    }
+
+    [Fact]
+    public void The_osd_network_lists_slow_and_recent_heartbeats_with_the_slowest_first()
+    {
+        var now = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
+        OsdPing Ping(int peer, uint age, uint back, uint front) => new(peer, 1_700_000_000 - age, Times(back), Times(front));
+        static PingTimes Times(uint value) => new([value, value, value], [value, value, value], [value, value, value], value);
+        var stat = new OsdStat { Pings = [Ping(1, 5, 1_500_000, 700), Ping(2, 700, 2_000_250, 0), Ping(3, 4000, 9_000_000, 0)] };
+        var commands = new ManagerTellCommands(_options, static () => throw new InvalidOperationException(), static () => [])
+        {
+            Network = () => new OsdNetwork(new Dictionary<int, OsdStat> { [0] = stat }, now),
+        };
+        JsonNode Dump(params (string, string)[] arguments) =>
+            JsonNode.Parse(commands.TryReply(Request(CommandCaller.Local, "dump_osd_network", arguments))!.OutputText)!;
+
+        var slow = Dump();
+
+        Assert.Equal(1000, (int)slow["threshold"]!);
+        Assert.Equal([(2, true), (1, false)], slow["entries"]!.AsArray().Select(link => ((int)link!["to osd"]!, (bool)link["stale"]!)));
+        Assert.Equal(2000.25, (double)slow["entries"]![0]!["average"]!["5min"]!);
+        Assert.Equal(["back", "back", "front"], Dump(("value", "0"))["entries"]!.AsArray().Select(link => (string)link!["interface"]!));
+        Assert.Contains("only the active manager", Ask("dump_osd_network").Status, StringComparison.Ordinal);
     }
 
     [Fact]

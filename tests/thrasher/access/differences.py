@@ -27,7 +27,7 @@ INTENDED = [
     Difference("mgrp", "tell-mgr", ".*", "0|version|git_version|help|get_command_descriptions",
                "the manager's version and its list of commands are public"),
     Difference("mgrp", "tell-mgr", _MANAGER_READERS,
-               "config (diff|diff get|get|help|show)|(perf|counter) (dump|schema)|(mgr_)?status|dump_ops_in_flight",
+               "config (diff|diff get|get|help|show)|(perf|counter) (dump|schema)|(mgr_)?status|dump_ops_in_flight|dump_osd_network",
                "a tell command that only reads needs 'r' on the manager, and not '*'"),
     Difference("mgrp", "tell-mon", ".*", "get_command_descriptions", "the monitor's list of commands is public"),
     Difference("mgrp", "tell-mon", "mgr", "config (show|diff)", "the manager needs them for 'ceph config show mon.ID'"),

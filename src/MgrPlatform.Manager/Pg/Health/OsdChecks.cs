@@ -70,12 +70,7 @@ internal sealed class OsdChecks(PgMapSnapshot map, CheckClock clock, PgHealthOpt
 
     private void AddPings(SortedDictionary<string, HealthCheck> checks)
     {
-        var limit = options.SlowPingMilliseconds * 1000;
-        if (limit == 0)
-        {
-            limit = options.HeartbeatGraceSeconds * 1_000_000.0 * options.SlowPingRatio;
-        }
-
+        var limit = options.SlowPingMicroseconds;
         if (limit <= 0)
         {
             return;

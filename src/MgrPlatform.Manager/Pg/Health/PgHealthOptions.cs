@@ -42,6 +42,10 @@ public sealed record PgHealthOptions(ConfigSnapshot? Config = null)
     /// <summary><c>osd_heartbeat_grace</c>, in seconds.</summary>
     public int HeartbeatGraceSeconds { get; init; } = Config.GetOrDefault(ManagerKeys.HeartbeatGraceSeconds);
 
+    /// <summary>The time above which a heartbeat counts as slow.</summary>
+    public double SlowPingMicroseconds =>
+        SlowPingMilliseconds == 0 ? HeartbeatGraceSeconds * 1_000_000.0 * SlowPingRatio : SlowPingMilliseconds * 1000;
+
     /// <summary><c>mon_osd_reporter_subtree_level</c>.</summary>
     public string ReporterSubtreeLevel { get; init; } = Config.GetOrDefault(ManagerKeys.ReporterSubtreeLevel);
 

@@ -11,6 +11,16 @@ public readonly record struct OsdPing(int Osd, uint LastUpdate, PingTimes Back, 
 {
     public static int MinimumSize => 8 + (2 * PingTimes.MinimumSize);
 
+    /// <summary>In the format of C's <c>ctime</c>, as Ceph prints it.</summary>
+    public string LastUpdateText
+    {
+        get
+        {
+            var time = DateTimeOffset.FromUnixTimeSeconds(LastUpdate);
+            return string.Create(CultureInfo.InvariantCulture, $"{time:ddd MMM} {time.Day,2} {time:HH:mm:ss yyyy}");
+        }
+    }
+
     public static OsdPing Decode(ref WireReader reader)
     {
         var osd = reader.ReadInt32();
@@ -30,12 +40,9 @@ public readonly record struct OsdPing(int Osd, uint LastUpdate, PingTimes Back, 
 
     internal void Dump(Utf8JsonWriter json)
     {
-        var time = DateTimeOffset.FromUnixTimeSeconds(LastUpdate);
         json.WriteStartObject();
         json.WriteNumber("osd", Osd);
-        json.WriteString(
-            "last update",
-            string.Create(CultureInfo.InvariantCulture, $"{time:ddd MMM} {time.Day,2} {time:HH:mm:ss yyyy}"));
+        json.WriteString("last update", LastUpdateText);
         json.WriteStartArray("interfaces");
         Back.Dump(json, "back");
         if (Front.Average[0] != 0)

@@ -79,14 +79,20 @@ public readonly struct PingTimes : IWireType<PingTimes>, IEquatable<PingTimes>
 
     public static bool operator !=(PingTimes left, PingTimes right) => !left.Equals(right);
 
-    internal void Dump(Utf8JsonWriter json, string name)
+    /// <summary>Adds the times, in milliseconds, to the current JSON object.</summary>
+    public void DumpTimes(Utf8JsonWriter json)
     {
-        json.WriteStartObject();
-        json.WriteString("interface", name);
         DumpPeriods(json, "average", 0);
         DumpPeriods(json, "min", Minimum);
         DumpPeriods(json, "max", Maximum);
         json.WriteExactReal(LastName, Last / 1000m);
+    }
+
+    internal void Dump(Utf8JsonWriter json, string name)
+    {
+        json.WriteStartObject();
+        json.WriteString("interface", name);
+        DumpTimes(json);
         json.WriteEndObject();
     }
 
