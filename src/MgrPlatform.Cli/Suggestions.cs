@@ -22,7 +22,8 @@ internal static class Suggestions
         else if (command.Subcommands.Count > 0)
         {
             var nearest = NearestCommand.Among(command.Subcommands.Select(static subcommand => subcommand.Name), unknown);
-            var advice = nearest is null ? $"see '{path} --help'" : $"did you mean '{path} {nearest}'?";
+            var meant = nearest is null ? FindClusterCommand(args, unknown) : $"{path} {nearest}";
+            var advice = meant is null ? $"see '{path} --help'" : $"did you mean '{meant}'?";
             return ForClusterCommand(args) ?? $"unknown command '{unknown}'; {advice}";
         }
 
@@ -61,6 +62,12 @@ internal static class Suggestions
             : $"no module has the command '{words[0]}'; use 'mgrp ceph' for one that is installed in a manager or sidecar, "
                 + $"add one with --module, or use one of:{ListByModule(commands)}";
     }
+
+    /// <summary>Some commands that start with <c>module</c> belong to the cluster.</summary>
+    private static string? FindClusterCommand(string[] args, string unknown) =>
+        CommandCatalog.ModuleHost.Table.Nearest(args) is { } entry && NearestCommand.Among(entry.Signature.Words, unknown) is not null
+            ? $"mgrp ceph {entry.Prefix}"
+            : null;
 
     private static string ListByModule(CommandTable commands) => string.Concat(commands.Entries
         .Where(static entry => entry.IsShown)

@@ -24,6 +24,8 @@ public sealed class SuggestionsTests
     [Theory]
     [InlineData("module install -i x.mgrp", "'module install' is a cluster command; use 'mgrp ceph module install'")]
     [InlineData("mgr module ls", "'mgr module ls' is a cluster command; use 'mgrp ceph mgr module ls'")]
+    [InlineData("module instal x", "unknown command 'instal'; did you mean 'mgrp ceph module install'?")]
+    [InlineData("module uninstall x", "unknown command 'uninstall'; see 'mgrp module --help'")]
     [InlineData("module chek x", "unknown command 'chek'; did you mean 'mgrp module check'?")]
     [InlineData("snapshot -o x --anonymise", "unknown option '--anonymise'; did you mean --anonymize?")]
     [InlineData("completion bash more", "unexpected argument 'more'; see 'mgrp completion --help'")]

@@ -54,7 +54,8 @@ internal sealed class CommandAdvisor(CephArguments arguments, CommandTable table
 
         return advice.IsCertain
             ? advice
-            : await TryAsync(limit => FindInSidecarsAsync(cluster, limit), cancellationToken) ?? ForSubcommand() ?? ForCephMgr() ?? advice;
+            : await TryAsync(limit => FindInSidecarsAsync(cluster, limit), cancellationToken) ?? ForSubcommand()
+                ?? await TryAsync(limit => ForStartingManagerAsync(cluster, limit), cancellationToken) ?? ForCephMgr() ?? advice;
     }
 
     public async Task<CommandAdvice> ForSocketAsync(ICommandEndpoint endpoint, CancellationToken cancellationToken)
@@ -119,6 +120,28 @@ internal sealed class CommandAdvisor(CephArguments arguments, CommandTable table
 
         var commands = await CommandExchange.DescribeAsync(cluster, TargetedCommand.Manager, limit);
         return commands.FindLongestPrefix(Words) is null ? Read(reply) : Certain() with { NewerCommands = commands };
+    }
+
+    /// <summary>The monitors list the commands of the previous manager until the new one is available.</summary>
+    private async Task<CommandAdvice?> ForStartingManagerAsync(ICluster cluster, CancellationToken limit)
+    {
+        if (HasModuleHost || ForCephMgr() is null)
+        {
+            return null;
+        }
+
+        var name = $"{(await AskMonitorsAsync(new JsonObject { ["prefix"] = "mgr stat" }))?["active_name"]}";
+        var metadata = name.Length > 0 ? await AskMonitorsAsync(new JsonObject { ["prefix"] = "mgr metadata", ["who"] = name }) : null;
+        return CephBuild.Parse($"{metadata?["ceph_version"]}") is { IsMgrp: true }
+            ? Certain($"The mgrp manager mgr.{name} is active, but has not finished starting. Try again in a few seconds.")
+            : null;
+
+        async Task<JsonObject?> AskMonitorsAsync(JsonObject command)
+        {
+            command["format"] = "json";
+            var reply = await cluster.SendAsync(new CommandTarget("mon", ""), command, default, limit);
+            return reply.IsSuccess ? JsonNode.Parse(reply.Output.Span) as JsonObject : null;
+        }
     }
 
     private async Task<CommandAdvice?> FindInSidecarsAsync(ICluster cluster, CancellationToken limit)

@@ -54,6 +54,7 @@ internal static class MgrCommand
                 var configuration = Configuration(parsed.GetRequiredValue(id), parsed.GetValue(conf), parsed.GetValue(keyring));
                 await using var file = parsed.GetValue(log) is { } path ? new LogFile(path) : null;
                 using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, _ => file?.Reopen());
+                options.WarnOfMissingInterpreters(parsed);
                 var usual = ManagerService.OptionsOf(configuration, parsed.GetRequiredValue(pluginPaths));
                 var logs = new DaemonLogProvider(file, TimeProvider.System);
                 var running = ManagerService.RunAsync(

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MgrPlatform.Modules.Processes;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;
@@ -41,6 +42,20 @@ internal sealed class RunOptions
     {
         command.Options.Add(_python);
         command.Options.Add(_node);
+    }
+
+    /// <summary>A daemon starts without them, and would show a mistyped path only in the states of its modules.</summary>
+    public void WarnOfMissingInterpreters(ParseResult parsed)
+    {
+        foreach (var option in (Option<string>[])[_python, _node])
+        {
+            var program = parsed.GetRequiredValue(option);
+            if (parsed.GetResult(option) is { Implicit: false } && ProgramPath.Resolve(program) is null)
+            {
+                parsed.InvocationConfiguration.Error.WriteLine(
+                    $"mgrp: warning: '{program}' was not found, so the modules that need it cannot run; check {option.Name}");
+            }
+        }
     }
 
     public LogLevel LogLevelOf(ParseResult parsed) => parsed.GetValue(_logLevel);

@@ -46,6 +46,7 @@ internal sealed class SidecarCommand(
         command.SetAction(async (parsed, cancellationToken) =>
         {
             var directory = new ClusterDirectory(FullPath(parsed.GetRequiredValue(path)));
+            run.WarnOfMissingInterpreters(parsed);
             var host = new ModuleHostOptions
             {
                 PluginPaths = [.. (parsed.GetValue(plugins) ?? []).Select(FullPath), ModuleCandidate.BundledPath],

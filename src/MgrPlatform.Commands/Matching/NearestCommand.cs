@@ -5,7 +5,8 @@ namespace MgrPlatform.Commands;
 
 /// <summary>
 /// Finds the command with the smallest edit distance to a mistyped one. A command that changes the cluster is never suggested,
-/// because users follow such hints without checking, and the intended command may not exist at all.
+/// because users follow such hints without checking, and the intended command may not exist at all. <c>module install</c> and
+/// <c>module reload</c> are the exceptions.
 /// </summary>
 public static class NearestCommand
 {
@@ -33,6 +34,13 @@ public static class NearestCommand
         if (words is ["module", "restart", ..] && entries.FirstOrDefault(static entry => entry.Prefix == "module reload") is { } reload)
         {
             return reload; // A known synonym and not a guess, so it is safe to suggest.
+        }
+
+        // It needs a package, so following the hint changes nothing. Two edits would also match 'uninstall'.
+        if (entries.FirstOrDefault(static entry => entry.Prefix == "module install") is { } install
+            && Distance(install.Signature, words) == 1)
+        {
+            return install;
         }
 
         CommandEntry? nearest = null;

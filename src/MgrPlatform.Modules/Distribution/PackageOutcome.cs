@@ -24,7 +24,8 @@ internal sealed record PackageOutcome(string Summary, AccessDifference? Differen
 
     public string ToText()
     {
-        var errors = string.Concat(Errors.Select(static error => $"error: {ModuleText.OneLine(error)}\n"));
+        // The command succeeds with these errors, because the rest of the module runs.
+        var errors = string.Concat(Errors.Select(static error => $"warning: part of the module fails: {ModuleText.OneLine(error)}\n"));
         var warnings = string.Concat(Warnings.Select(static warning => $"warning: {ModuleText.OneLine(warning)}\n"));
         var difference = Difference is { IsEmpty: false } ? $"{Difference.ToText()}\n" : "";
         return $"{Line}\n{errors}{warnings}{difference}";

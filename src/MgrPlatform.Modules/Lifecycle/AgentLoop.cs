@@ -10,6 +10,8 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// </summary>
 internal sealed partial class AgentLoop
 {
+    private const string NotReloaded = "not reloaded: ";
+
     private readonly ModuleAgent _agent;
     private readonly AgentFactory _shared;
     private readonly HostEnvironment _env;
@@ -178,6 +180,12 @@ internal sealed partial class AgentLoop
             }
         }
 
+        var hasReloaded = former.ReloadProblem.Length > 0 && _machine.ReloadProblem.Length == 0;
+        if (hasReloaded && _agent.Account.LastError.Text.StartsWith(NotReloaded, StringComparison.Ordinal))
+        {
+            _agent.Account.SetLastError("", default);
+        }
+
         _standing = new ModuleStanding(_machine, _since, _failedReloads) { IsBuilding = _buildingRun is not null };
         if (!_standing.LooksLike(former))
         {
@@ -258,7 +266,7 @@ internal sealed partial class AgentLoop
         if (!_isRetrying || _machine.ReloadProblem != _standing.ReloadProblem)
         {
             _failedReloads++;
-            _agent.Account.SetLastError($"not reloaded: {reason}", _env.Time.GetUtcNow());
+            _agent.Account.SetLastError(NotReloaded + reason, _env.Time.GetUtcNow());
             _agent.Log.Write(LogLevel.Error, ModuleLog.ReloadSource, $"the new code failed to load; the old code still runs: {reason}");
         }
     }

@@ -29,7 +29,7 @@ public sealed record AccessDifference(string? From, ImmutableArray<string> Added
         [
             From is null ? "Access:" : $"Changes from {FromText}:",
             .. Added.Select(static line => $"  + {line}"),
-            .. Removed.Select(line => $"  - {line}{remark}"),
+            .. Removed.Select(line => $"  - {(line == ModuleAccess.NoSandbox ? "access outside a sandbox" : line)}{remark}"),
         ];
         return string.Join('\n', lines);
     }

@@ -11,6 +11,8 @@ namespace MgrPlatform.Modules.Packages;
 /// <param name="Sandbox">Null means unconfined.</param>
 public sealed record ModuleAccess(string Version, PluginCapabilities Capabilities, PluginSandbox? Sandbox)
 {
+    internal const string NoSandbox = "no sandbox: it can do anything that the manager's user can";
+
     /// <summary>The baseline of a module that is not installed.</summary>
     public static ModuleAccess Nothing { get; } = new("", new PluginCapabilities(), PluginSandbox.Strictest);
 
@@ -78,7 +80,7 @@ public sealed record ModuleAccess(string Version, PluginCapabilities Capabilitie
     public ImmutableArray<string> Beyond(ModuleAccess other)
     {
         var sandbox = Sandbox is null && other.Sandbox is not null
-            ? ["no sandbox: it can do anything that the manager's user can"]
+            ? [NoSandbox]
             : PluginSandbox.Widening(other.Sandbox, Sandbox).Select(static grant => ModuleText.OneLine($"sandbox: {grant}"));
         return [.. CapabilitiesBeyond(other), .. sandbox];
     }

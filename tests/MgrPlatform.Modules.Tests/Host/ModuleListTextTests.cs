@@ -47,6 +47,21 @@ public sealed class ModuleListTextTests
     }
 
     [Fact]
+    public async Task A_successful_reload_clears_the_error_of_a_failed_one()
+    {
+        await using var host = await PlannerHost.StartAsync();
+        host.Test.WriteFile("planner", "broken.py", "def (");
+        host.Test.WriteFile("planner", "plugin.json", """{"name": "planner", "language": "python", "entry": "broken.py"}""");
+        Assert.NotNull(await host.Test.Host.ReloadAsync("planner", Token));
+        Assert.StartsWith("not reloaded: ", host.Test.Module("planner").LastError, StringComparison.Ordinal);
+
+        host.Test.WriteFile("planner", "plugin.json", """{"name": "planner", "language": "python"}""");
+        Assert.Null(await host.Test.Host.ReloadAsync("planner", Token));
+
+        Assert.Equal("", host.Test.Module("planner").LastError);
+    }
+
+    [Fact]
     public async Task A_new_version_is_logged_and_inherits_neither_the_last_error_nor_the_need_for_a_reload()
     {
         await using var host = await PlannerHost.StartAsync();

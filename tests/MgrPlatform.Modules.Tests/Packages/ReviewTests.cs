@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
@@ -50,6 +51,18 @@ public sealed class ReviewTests
     [Fact]
     public void Access_that_is_only_removed_does_not_read_as_granted() =>
         Assert.Equal("Changes from 1.0.0:\n  - commands: * (removed)", new AccessDifference("1.0.0", [], ["commands: *"]).ToText());
+
+    [Fact]
+    public void A_new_sandbox_does_not_read_as_a_removed_one()
+    {
+        var difference = AccessDifference.Between(ModuleAccess.Nothing with { Version = "1.0.0", Sandbox = null }, ModuleAccess.Nothing);
+
+        Assert.Equal("Changes from 1.0.0:\n  - access outside a sandbox (removed)", difference.ToText());
+    }
+
+    [Fact]
+    public void A_command_that_succeeds_prints_the_errors_of_the_module_as_warnings() =>
+        Assert.Equal("done\nwarning: part of the module fails: typo\n", new PackageOutcome("done") { Errors = ["typo"] }.ToText());
 
     [Fact]
     public async Task Require_sandbox_refuses_unconfined_packages_and_guards_every_module()
