@@ -32,7 +32,7 @@ public sealed class SlowHardwareTests
     }
 
     [Fact]
-    public void The_lease_is_long_only_while_the_disks_are_slow()
+    public void The_lease_is_long_only_while_a_disk_is_slow()
     {
         var rig = WithSlowSyncs(2);
         Assert.All(rig.Nodes, node => Assert.InRange(node.Machine.LeaseEnd - rig.Now, 3 * Second, 8 * Second));
@@ -40,7 +40,7 @@ public sealed class SlowHardwareTests
 
         for (var sync = 0; sync < 5; sync++)
         {
-            SyncAll(rig, TimeSpan.Zero);
+            rig["a"].Step(new QuorumInput.Stored(0));
         }
 
         rig.Advance(10 * Second);
@@ -121,15 +121,13 @@ public sealed class SlowHardwareTests
 
     private static void SlowDown(QuorumRig rig, int syncs)
     {
+        // The quorum would do without a if the other disks were fast.
+        rig["a"].Step(new QuorumInput.Received(rig["b"].Address, new PingMessage(Second, PingKind.Stalled)));
         for (var sync = 0; sync < syncs; sync++)
         {
-            SyncAll(rig, 2 * Second);
+            rig["a"].Step(new QuorumInput.Stored(0, 2 * Second));
         }
 
         rig.Advance(2 * Second);
     }
-
-    // The quorum would do without a if the other disks were four times as fast.
-    private static void SyncAll(QuorumRig rig, TimeSpan length) =>
-        rig.Nodes.ToList().ForEach(node => node.Step(new QuorumInput.Stored(0, node.Name == "a" ? length : length * 0.3)));
 }
