@@ -112,9 +112,6 @@ public sealed class QuorumMachine
     /// <summary>Whether this member is one of <see cref="FailingDisks"/>.</summary>
     public bool IsDiskFailing => _context.Disks.IsFailing(_context.Rank);
 
-    /// <summary>Whether a peer reports a quorum that does not include this member.</summary>
-    public bool SeesQuorum => _context.Links.SeesQuorum;
-
     internal bool IsTrusted => _membership.IsTrusted;
 
     /// <summary>The monotonic time at which this member's read lease expires.</summary>

@@ -27,9 +27,10 @@ public sealed class ArgumentConstraint
     /// <remarks>The pattern is compiled on first use, because that takes milliseconds and most patterns are never used.</remarks>
     public static ArgumentConstraint Fits(string pattern)
     {
-        var readings = new Lazy<Regex[]>(
-            () => [.. new[] { PosixPattern.Translate(pattern), pattern }.OfType<string>().Distinct().Select(Compile).OfType<Regex>()]);
-        return new ArgumentConstraint("regex " + pattern, text => readings.Value.Any(regex => regex.IsMatch(text)));
+        var dotnet = new Lazy<Regex?>(() => Compile(pattern));
+        var posix = new Lazy<Regex?>(() => PosixPattern.Translate(pattern) is { } translated ? Compile(translated) : null);
+        return new ArgumentConstraint(
+            "regex " + pattern, text => dotnet.Value?.IsMatch(text) == true || posix.Value?.IsMatch(text) == true);
     }
 
     public bool Holds(string argument) => _matches(argument);

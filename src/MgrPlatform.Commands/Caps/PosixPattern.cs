@@ -3,7 +3,7 @@ using System.Text;
 namespace MgrPlatform.Commands.Caps;
 
 /// <summary>
-/// Rewrites the bracket expressions of a POSIX extended regular expression, which Ceph uses in capabilities, for .NET. POSIX has
+/// Rewrites a POSIX extended regular expression, which Ceph uses in capabilities, for .NET. POSIX has
 /// classes such as <c>[:alnum:]</c>, and no escapes inside brackets.
 /// </summary>
 internal static class PosixPattern
@@ -27,7 +27,7 @@ internal static class PosixPattern
     /// <summary>Returns null if a bracket is not closed or has an unknown class.</summary>
     public static string? Translate(string pattern)
     {
-        var result = new StringBuilder();
+        var result = new StringBuilder("(?s)"); // In POSIX, a dot also matches a line break.
         for (var at = 0; at < pattern.Length; at++)
         {
             result.Append(pattern[at]);

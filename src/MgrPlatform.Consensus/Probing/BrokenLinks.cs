@@ -40,7 +40,9 @@ internal sealed class BrokenLinks(MachineContext context)
         var members = context.Map.Members;
         var unheard = members.Select((_, rank) => context.Links.ReportOf(rank)?.Unheard).ToList();
         bool Misses(int receiver, int sender) => unheard[receiver]?.Contains(sender) == true;
-        bool IsRunning(int rank) => unheard.Exists(ranks => ranks?.Contains(rank) == false);
+
+        // A member with a failing disk is silent during long syncs, which says nothing about its links.
+        bool IsRunning(int rank) => !context.Disks.IsFailing(rank) && unheard.Exists(ranks => ranks?.Contains(rank) == false);
 
         List<(string One, string Other)> found = [];
         for (var one = 0; one < members.Count; one++)

@@ -127,6 +127,15 @@ internal sealed class MonitorConnections(
         }
     }
 
+    /// <summary>This may be called from any thread.</summary>
+    public void CloseClients(string reason)
+    {
+        foreach (var connection in _clients.Values)
+        {
+            connection.Abort(reason);
+        }
+    }
+
     public void DropMonitors()
     {
         foreach (var (address, connection) in _monitors)

@@ -127,7 +127,7 @@ public sealed class MonitorCore
                 break;
             case MonitorInput.Stored stored:
                 _quorum.Step(new QuorumInput.Stored(stored.Number, stored.Blocked));
-                _monitor.Service<HealthService>().Disk.Note(_quorum.DiskLatency);
+                _monitor.Service<HealthService>().Disk.Note(stored.Blocked, _quorum.DiskLatency, _quorum.IsDiskFailing);
                 break;
             case MonitorInput.StoreFailed failed:
                 _quorum.Step(new QuorumInput.StoreFailed(failed.Reason));

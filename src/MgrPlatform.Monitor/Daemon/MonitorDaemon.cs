@@ -94,7 +94,10 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         _connections.Use(_endpoint);
         _manager = new ManagerConnection(
             _endpoint, _connections.PostAsync, () => _peers.ManagerAuthenticator(_core.Keys, Now(), RandomNumberGenerator.Fill));
-        _syncs = new SyncPinger(time, _logger, (peer, age) => _connections.SendIfConnected(peer, WireMapping.StalledPing(age)));
+        _syncs = new SyncPinger(time, _logger, (peer, age) => _connections.SendIfConnected(peer, WireMapping.StalledPing(age)))
+        {
+            DisconnectClients = () => _connections.CloseClients("a sync of this monitor's store hangs"),
+        };
         _wake = time.CreateTimer(_ => OnWake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -198,8 +201,9 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
 
     private async Task ListenAsync(CancellationToken cancellationToken)
     {
+        // Handshakes do not need the loop. A client that completed one during a hung sync would stop looking for a working monitor.
         var accept = new AcceptOptions(
-            () => new MonitorAuthenticator(() => _core.Keys, _peers, _options.Modes, Now, RandomNumberGenerator.Fill),
+            () => _syncs.IsHung ? null : new MonitorAuthenticator(() => _core.Keys, _peers, _options.Modes, Now, RandomNumberGenerator.Fill),
             static type => type == EntityType.Monitor ? PeerPolicy.Lossless : PeerPolicy.Lossy,
             _connections);
         var acceptsMsgr1 = _options.Modes.Contains(ConnectionMode.Crc) && _core.Context.Config.Get(MonitorKeys.BindsMsgr1);

@@ -39,9 +39,10 @@ internal sealed class NoQuorumWarning(MonitorContext monitor, QuorumMachine mach
             return $"this monitor is not in a quorum: check the network and the firewall between {broken}";
         }
 
-        if (machine.IsDiskFailing && machine.SeesQuorum)
+        if (machine.IsDiskFailing)
         {
-            return "this monitor is not in the quorum because its disk is too slow; it joins when its syncs are fast again. Check the disk";
+            // The advice below would keep a store that is on a bad disk and has probably missed commits.
+            return "this monitor is not in a quorum, and its disk is too slow. Check the disk, and that the other monitors are running";
         }
 
         var silent = string.Join(", ", machine.Silent.Select(static member => $"mon.{member.Name} ({member.Address})"));

@@ -10,6 +10,9 @@ namespace MgrPlatform.Monitor.Daemon;
 /// </summary>
 internal sealed partial class SyncPinger : IDisposable
 {
+    // As long as a monitor outside the quorum keeps its clients. A short stall must not make thousands of them reconnect.
+    private static readonly TimeSpan ClientLimit = TimeSpan.FromSeconds(10);
+
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Action<string, TimeSpan> _ping;
@@ -17,6 +20,8 @@ internal sealed partial class SyncPinger : IDisposable
     private readonly ManualResetEventSlim _stopped = new(false, spinCount: 0);
     private readonly Thread _thread;
     private RunningSync? _running;
+    private RunningSync? _logged;
+    private RunningSync? _disconnected;
     private TimeSpan _previous;
 
     /// <param name="ping">Sends the age of the running sync to an address.</param>
@@ -29,6 +34,14 @@ internal sealed partial class SyncPinger : IDisposable
     }
 
     public bool WasSlow => _previous >= SyncPings.Negligible;
+
+    /// <summary>
+    /// Whether the running sync counts as hung, so that clients are better off at another monitor. Any thread may read it.
+    /// </summary>
+    public bool IsHung => Volatile.Read(ref _running) is { Peers.Count: > 0 } sync && _time.GetElapsedTime(sync.StartedAt) >= sync.Timeout;
+
+    /// <summary>Called on the pinger's thread when a sync has counted as hung for ten seconds.</summary>
+    public Action DisconnectClients { get; init; } = static () => { };
 
     public void Start() => _thread.Start();
 
@@ -85,8 +98,7 @@ internal sealed partial class SyncPinger : IDisposable
         var age = _time.GetElapsedTime(sync.StartedAt);
         if (age >= sync.Timeout)
         {
-            Interlocked.CompareExchange(ref _running, null, sync);
-            LogHung(_logger, (int)age.TotalSeconds);
+            OnHung(sync, age);
         }
         else if (age >= SyncPings.Negligible)
         {
@@ -94,6 +106,21 @@ internal sealed partial class SyncPinger : IDisposable
             {
                 _ping(peer, age);
             }
+        }
+    }
+
+    private void OnHung(RunningSync sync, TimeSpan age)
+    {
+        if (!ReferenceEquals(_logged, sync))
+        {
+            _logged = sync;
+            LogHung(_logger, (int)age.TotalSeconds);
+        }
+
+        if (!ReferenceEquals(_disconnected, sync) && age >= sync.Timeout + ClientLimit && sync.Peers.Count > 0)
+        {
+            _disconnected = sync;
+            DisconnectClients();
         }
     }
 

@@ -15,6 +15,7 @@ public sealed class RestrictedArgumentTests
     [InlineData("config-key get", "key regex \"[^[:digit:]]\"", "key", "\"1\"", false)]
     [InlineData("config-key get", "key regex \"[[:nosuch:]]\"", "key", "\"n\"", false)]
     [InlineData("config-key get", "key regex \"[a\"", "key", "\"a\"", false)]
+    [InlineData("config-key get", "key regex \"a.*\"", "key", "\"a\\nb\"", true)]
     [InlineData("osd crush reweight", "weight=1", "weight", "1.0", true)]
     [InlineData("osd crush reweight", "weight=0.5", "weight", "0.50", true)]
     [InlineData("osd crush reweight", "weight=1", "weight", "1.5", false)]

@@ -97,6 +97,30 @@ public sealed class SlowDiskTests
     }
 
     [Fact]
+    public void A_monitor_whose_sync_hangs_sends_its_clients_elsewhere()
+    {
+        var time = new SecondsClock();
+        using var disconnected = new ManualResetEventSlim();
+        using var logger = new CallbackLogger();
+        using var pinger = new SyncPinger(time, logger, static (_, _) => { }) { DisconnectClients = disconnected.Set };
+        pinger.Start();
+
+        pinger.Run(Sync, ["b"]);
+
+        Assert.False(pinger.IsHung);
+
+        void Sync()
+        {
+            time.Advance(4);
+            Assert.False(pinger.IsHung);
+            time.Advance(1);
+            Assert.True(pinger.IsHung);
+            time.Advance(10);
+            Assert.True(disconnected.Wait(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken));
+        }
+    }
+
+    [Fact]
     public void Stalls_and_lease_lengths_travel_in_fields_that_older_releases_ignore()
     {
         var length = TimeSpan.FromSeconds(3);

@@ -18,6 +18,7 @@ internal sealed class SlowDisk(MonitorContext monitor)
 
     private long _milliseconds;
     private TimeSpan? _clearAt;
+    private bool _isFailing;
 
     /// <summary>The sync latency; 0 unless the disk is slow.</summary>
     public long SyncMilliseconds => monitor.Elapsed >= _clearAt ? 0 : _milliseconds;
@@ -46,9 +47,18 @@ internal sealed class SlowDisk(MonitorContext monitor)
             syncs.Count);
     }
 
-    public void Note(TimeSpan latency)
+    /// <param name="latency">The estimate, which falls only gradually after the syncs have become fast.</param>
+    public void Note(TimeSpan lastSync, TimeSpan latency, bool isFailing)
     {
-        if (latency < Threshold)
+        if (isFailing != _isFailing)
+        {
+            _isFailing = isFailing;
+            monitor.Effects.Add(isFailing
+                ? new MonitorEffect.Report(LogLevel.Warning, "failing disk: this monitor stays out of the quorum unless it is needed")
+                : new MonitorEffect.Report(LogLevel.Information, "the disk no longer counts as failing"));
+        }
+
+        if (latency < Threshold || lastSync < Threshold)
         {
             _clearAt ??= monitor.Elapsed + ClearDelay;
             return;
