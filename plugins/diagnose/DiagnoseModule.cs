@@ -48,7 +48,7 @@ public sealed partial class DiagnoseModule : MgrModule
         var selected = Analyses.Where(analysis => id is null || analysis.Id == id).ToList();
         if (id is not null && selected.Count == 0)
         {
-            var ids = Wording.List(Analyses.Select(static analysis => analysis.Id));
+            var ids = string.Join(", ", Analyses.Select(static analysis => analysis.Id));
             throw new CommandException(ErrorCode.Invalid, $"there is no analysis '{id}'; the analyses are {ids}");
         }
 

@@ -21,8 +21,8 @@ internal static class DiagnosisFindings
             Severity = diagnosis.Health?.Status switch { "HEALTH_OK" => "ok", "HEALTH_ERR" => "critical", _ => "warning" },
             Context = [.. checks.Select(static check => $"  {check.Key}: {check.Value.Summary.Message}")],
             Items = ToItems([.. diagnosis.Findings.Except<Finding>(hidden, ReferenceEqualityComparer.Instance)], separator: " &&\n"),
-            Sections = [new() { Title = "Notes", Lines = Notes(diagnosis, hidden) }],
-            Summary = [Summary(diagnosis), Scope(diagnosis), .. CountCauses(diagnosis) == 0 ? (string[])[BlindSpots] : []],
+            Sections = [new() { Title = "Notes", Lines = [.. Notes(diagnosis, hidden).SelectMany(SplitFlags)] }],
+            Summary = [Summary(diagnosis), Scope(diagnosis), BlindSpots],
             Incomplete = diagnosis switch
             {
                 { Skipped: [var skipped, ..] } => $"Skipped {skipped.Id}: {skipped.Reason}",
@@ -79,7 +79,7 @@ internal static class DiagnosisFindings
 
     public static string Summary(Diagnosis diagnosis)
     {
-        var causes = CountCauses(diagnosis);
+        var causes = diagnosis.Findings.Count(static finding => finding.Harm != Harm.None && finding.Id != Pgs.RemainingPgs.InactiveId);
         var summary = causes > 0 ? $"Found {Wording.Count(causes, "cause")}." : "Found no cause.";
         if (diagnosis.Unexplained.Count > 0)
         {
@@ -99,14 +99,14 @@ internal static class DiagnosisFindings
     public static IEnumerable<string> Details(Diagnosis diagnosis, string code) =>
         diagnosis.HostsOf(code).Select(static host => $"On host {host.Key}: {string.Join(", ", host)}").Concat(diagnosis.DetailsOf(code));
 
-    private static int CountCauses(Diagnosis diagnosis) =>
-        diagnosis.Findings.Count(static finding => finding.Harm != Harm.None && finding.Id != Pgs.RemainingPgs.InactiveId);
-
     private static IEnumerable<string> UnexplainedChecks(Diagnosis diagnosis) =>
         diagnosis.Unexplained.Select(static symptom => symptom.Id).Distinct();
 
     private static string Line(string label, bool isExamined, IEnumerable<string> codes, string text) =>
         $"{(isExamined ? label : "NOT EXAMINED")} {string.Join(", ", codes)}: {text}";
+
+    /// <summary>Notes are not wrapped, so the test of each flag gets its own line.</summary>
+    private static string[] SplitFlags(string note) => note.Replace(". For ", ".\n  For ", StringComparison.Ordinal).Split('\n');
 
     private static IEnumerable<string> Indent(IEnumerable<string> lines) =>
         lines.Select(static line => $"  {line.ReplaceLineEndings(" ")}");

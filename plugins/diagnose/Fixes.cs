@@ -46,5 +46,5 @@ internal static class Fixes
     /// <summary>The advice describes the same change in words, so a reader could make it without the command.</summary>
     private static Finding Withhold(Finding finding) => finding.Fallback is null
         ? finding with { Fix = null, Advice = $"{finding.Advice} {Caution}".TrimStart() }
-        : finding with { Fix = null, Fallback = $"{finding.Fallback} {Caution}" };
+        : finding with { Fix = null, Fallback = $"{Caution} {finding.Fallback}" };
 }

@@ -15,6 +15,9 @@ public sealed class ChangeTests
     [InlineData("client.admin", """[{"prefix": "auth get", "entity": "osd.1"}]: dispatch""", null)]
     [InlineData("client.admin", """[{"prefix": "osd set-group", "flags": "noup", "who": ["h0"]}]""", "osd set-group noup h0")]
     [InlineData("osd.1", """[{"prefix": "osd crush create-or-move", "id": 1}]: dispatch""", null)]
+    [InlineData("osd.1", """[{"prefix": "osd crush create-or-move", "id": 1}]: finished""", "osd crush create-or-move 1")]
+    [InlineData("osd.1", """[{"prefix": "config set", "who": "osd.1"}]: finished""", null)]
+    [InlineData("client.admin", """[{"prefix": "mds fail", "role_or_gid": "a"}]: finished""", "mds fail a")]
     public void A_change_by_a_client_is_shown_without_its_values(string entity, string command, string? expected) =>
         Assert.Equal(expected, AuditedCommand.Parse(new LogLine($"from='x' entity='{entity}' cmd={command}", default))?.Text);
 
@@ -34,6 +37,7 @@ public sealed class ChangeTests
     [InlineData("osd/osd_recovery_sleep", "30", "set to '30'")]
     [InlineData("osd/host:h1/osd_scrub_during_recovery", "true", "set to 'true'")]
     [InlineData("osd/osd_recovery_sleep", null, "removed")]
+    [InlineData("osd/cluster_network", "10.9.0.0/24", "set to '10.9.0.0/24'")]
     [InlineData("global/osd_op_queue", "wpq", "set")]
     [InlineData("mgr/mgr/door/mon_pin", "1234", "set")]
     [InlineData("client.rgw/rgw_keystone_admin_password", "1234", "set")]
@@ -48,6 +52,18 @@ public sealed class ChangeTests
         var log = JsonElement.Parse($$"""[{"timestamp": "1970-01-01T00:00:00.000000+0000", "changes": [{{change}}]}]""");
 
         Assert.Equal([($"The option {name} was {expected}", DateTimeOffset.UnixEpoch)], OptionChanges.Read(log));
+    }
+
+    [Fact]
+    public void A_cause_quotes_the_commands_that_name_it_and_the_worst_one_quotes_the_latest_error()
+    {
+        List<Finding> findings = [new("DOWN", Harm.LostRedundancy, "osd.1,osd.2", ""), new("DAMAGED", Harm.BlockedIo, "fs:0", "")];
+        List<string> changes = ["client.a sent 'auth del osd.2' just now.", "client.a sent 'auth del osd.20' just now."];
+
+        ChangeAnalysis.Annotate(findings, changes, new LogLine("bad table", DateTimeOffset.UnixEpoch), DateTimeOffset.UnixEpoch);
+
+        Assert.Equal([changes[0]], findings[0].Evidence);
+        Assert.Equal(["The cluster log's latest error is from 0 seconds ago: bad table"], findings[1].Evidence);
     }
 
     [Fact]

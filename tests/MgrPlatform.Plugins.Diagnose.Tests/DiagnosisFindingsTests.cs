@@ -24,7 +24,7 @@ public sealed class DiagnosisFindingsTests
             [("critical", "DOWN a (blocked I/O)", "It is down.", "ceph -s"), ("warning", "SLOW osd.1 (slowness)", "It is slow.", null)],
             findings.Items.Select(static item => (item.Severity, item.Title, item.Text, item.Fix)));
         Assert.Equal(["NOT EXAMINED B: bad", "MUTED C: bad"], findings.Sections[0].Lines);
-        Assert.Equal(["Found 2 causes. The cause of 1 symptom is not known.", "Examined: pgs."], findings.Summary);
+        Assert.Equal(["Found 2 causes. The cause of 1 symptom is not known.", "Examined: pgs."], findings.Summary.Take(2));
         Assert.Equal("The cause of B is not known.", findings.Incomplete);
     }
 

@@ -21,7 +21,7 @@ public sealed class HealthAccountTests
 
         diagnosis = Raise(code, "summary");
         diagnosis.RuleOut("The test passed.", code, "noup", "nodown", "noin", "noout");
-        Assert.Matches($"^DISMISSED {code}: .*The test passed.$", Assert.Single(Notes(diagnosis)));
+        Assert.Matches($"^DISMISSED {code}: .*The test passed.$", Notes(diagnosis)[0]);
     }
 
     [Theory]
@@ -32,8 +32,8 @@ public sealed class HealthAccountTests
         diagnosis.Findings.Add(new Finding("FLAG", Harm.BlockedIo, "named", "") { Flags = ["named"] });
         diagnosis.RuleOut("It has no effect.", "tested");
 
-        var expected = $"NOT EXAMINED OSDMAP_FLAGS: No test has ruled out the flag {flag}. For tested: It has no effect.";
-        Assert.Equal([expected], Notes(diagnosis));
+        var expected = $"NOT EXAMINED OSDMAP_FLAGS: No test has ruled out the flag {flag}.";
+        Assert.Equal([expected, "  For tested: It has no effect."], Notes(diagnosis));
         Assert.Equal(["OSDMAP_FLAGS"], diagnosis.Findings[0].Explains);
     }
 

@@ -23,11 +23,12 @@ internal sealed partial record AuditedCommand(string Client, string Text, DateTi
     [GeneratedRegex("""("prefix": ?"(osd|fs) .*: dispatch|access denied)$""")]
     private static partial Regex Unfinished();
 
-    // Commands that only read keys are audited like changes.
-    [GeneratedRegex("""entity='(?<client>client\.[^']+)' cmd=.*?"prefix": ?"(?!auth (get|ls|list|export|print))(?<prefix>[a-z0-9 _-]+)""")]
+    // Commands that only read keys are audited like changes. An OSD that starts can move itself in the CRUSH map.
+    [GeneratedRegex("""entity='(?<client>client\.[^']+|osd\.[0-9]+(?=.*create-or-move))' cmd=.*?"prefix": ?"""
+        + """ ?"(?!auth (get|ls|list|export|print))(?<prefix>[a-z0-9 _-]+)""")]
     private static partial Regex Command();
 
-    [GeneratedRegex("""[{, ]"(flags|pgid|who|name|pool|fs_name|var|key|ids?|entity|module)": ?"""
+    [GeneratedRegex("""[{, ]"(flags|pgid|who|name|pool|fs_name|var|key|ids?|entity|module|role|role_or_gid)": ?"""
         + """(\[(?<value>[^\]]{1,80})|"(?<value>[^"]{1,80})|(?<value>[0-9]+))""")]
     private static partial Regex Argument();
 }

@@ -65,6 +65,21 @@ internal sealed class ChangeAnalysis : IAnalysis
         return Describe(commands.Select(static one => ($"{one.Client} sent '{one.Text}'", one.Time)), "other command", onset, now);
     }
 
+    /// <summary>Each cause gets the changes that name its subject, and the worst one gets the latest error in the log.</summary>
+    public static void Annotate(List<Finding> findings, List<string> changes, LogLine? error, DateTimeOffset now)
+    {
+        var worst = findings.OrderBy(static finding => finding.Harm).ThenByDescending(static finding => finding.Extent).FirstOrDefault();
+        foreach (var (index, finding) in findings.Index().Where(static one => one.Item.Harm != Harm.None).ToList())
+        {
+            var related = changes.Where(change => change.Split('\'') is [_, var command, _]
+                && command.Split(' ').Intersect(finding.Subject.Split(',')).Any());
+            var logged = error is not null && finding == worst
+                ? related.Append($"The cluster log's latest error is from {Wording.Ago(error.Time, now)}: {error.Message.Split('\n')[0]}")
+                : related;
+            findings[index] = finding with { Evidence = [.. finding.Evidence, .. logged] };
+        }
+    }
+
     /// <summary>Later changes count too, because a restart or an older fault can have raised the same health check first.</summary>
     /// <param name="changes">The newest comes first.</param>
     private static IEnumerable<string> Describe(
@@ -88,6 +103,8 @@ internal sealed class ChangeAnalysis : IAnalysis
         var history = await cluster.TryQueryAsync(CephTarget.Mon, new() { ["prefix"] = "config log", ["num"] = OptionChanges.MaxVersions });
         var options = Describe(OptionChanges.Read(history), "other option", end, now);
         List<string> evidence = [.. options, .. DescribeCommands(audit, end, now), .. await DescribeMapsAsync(cluster, end, now)];
+        var errors = await LogLines.ReadErrorsAsync(cluster);
+        Annotate(diagnosis.Findings, evidence, errors.FindLast(line => line.Time > end - Window), now);
         if (evidence.Count == 0)
         {
             return;
@@ -103,7 +120,7 @@ internal sealed class ChangeAnalysis : IAnalysis
         evidence.Add($"The list is incomplete. It lacks {Wording.List(gaps.OfType<string>())}.");
         var reach = log is [var first, ..] ? $", which starts {Wording.Ago(first.Time, now)}," : "";
         var status = onset is { } time
-            ? $"The cluster was changed before or since the start of the symptoms, {Wording.Ago(time, now)}."
+            ? $"The cluster was changed around the time at which the health check was raised, {Wording.Ago(time, now)}."
             : $"The cluster was changed recently. The log{reach} does not show when the symptoms began.";
         diagnosis.Findings.Add(new Finding("RECENT_CHANGE", Harm.None, "cluster", status) { Evidence = evidence });
     }

@@ -19,6 +19,7 @@ internal static partial class OptionChanges
         select ($"The option {name} was {action}", CephTime.Parse(version.Text("timestamp")) ?? default);
 
     // Any other value can be a secret. So can a number in the option of a module or a gateway, such as a PIN.
-    [GeneratedRegex(@"^(?!.*mgr/.*/)([^=]*/)?(osd|mon|mds|ms|bluestore|bluefs|paxos|debug)_\w+=(true|false|-?[0-9.]{1,20})\z")]
+    [GeneratedRegex(@"^(?!.*mgr/.*/)([^=]*/)?((osd|mon|mds|ms|bluestore|bluefs|paxos|debug)_\w+=(true|false|-?[0-9.]{1,20})"
+        + @"|(public|cluster)_network=[0-9a-f.:/, ]{1,100})\z")]
     private static partial Regex Tunable();
 }

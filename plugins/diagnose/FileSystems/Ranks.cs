@@ -84,7 +84,8 @@ internal static class Ranks
         new("MDS_RANK_DAMAGED", Harm.BlockedIo, $"{system.Name}:{rank}", $"Rank {rank} of file system {system.Name} is marked damaged.")
         {
             Affects = system.ClientsWait,
-            Advice = $"No MDS takes a damaged rank. The log of its last MDS names the metadata that it could not read. {KeepJournal}",
+            Advice = $"No MDS takes a damaged rank. The log of its last MDS names the metadata that it could not read. "
+                + $"Once that is readable again, 'ceph mds repaired' lets an MDS take the rank. {KeepJournal}",
             Link = FileSystem.DisasterRecovery,
             Explains = ["MDS_DAMAGE", "MDS_ALL_DOWN", "FS_DEGRADED", "MDS_UP_LESS_THAN_MAX"],
         };

@@ -39,7 +39,7 @@ internal static class MonitorStores
         return new Finding("MON_DISK_FULL", Harm.LostRedundancy, name, $"The disk of {name} is running out of space.")
         {
             Evidence = [$"{detail}."],
-            Affects = "A monitor shuts down when its free space falls to mon_data_avail_crit.",
+            Affects = "At mon_data_avail_crit, a monitor does not start, and a running one can shut down.",
             Advice = $"Free space on the file system of its data directory. {hint} Do not delete any file of the store, not even a .log.",
             Explains = [code],
         };

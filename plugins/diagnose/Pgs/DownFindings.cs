@@ -59,7 +59,10 @@ internal sealed class DownFindings
     private Finding DescribeCause(DownGroup group, PlacementRemedies remedies)
     {
         var finding = group.Impact.ToFinding(group.Partition?.Id ?? "OSD_DOWN", group.Subject, $"{group.Statement}.", Checks);
-        finding = finding with { Evidence = group.Partition?.Evidence ?? [.. DescribeFailure(group), .. finding.Evidence] };
+        var pools = group.Impact.With(Harm.BlockedIo).Where(static pg => pg.Available < pg.Pool.MinSize).Select(static pg => pg.Pool);
+        var sizes = pools.Distinct().Take(3)
+            .Select(static pool => $"Pool {pool.Name} has min_size {pool.MinSize}, so its I/O needs that many of its {pool.Size} shards.");
+        finding = finding with { Evidence = group.Partition?.Evidence ?? [.. DescribeFailure(group), .. sizes, .. finding.Evidence] };
         if (group.Stranded.ToList() is { Count: > 0 } stranded)
         {
             return WithOnlyCopies(finding, group, stranded);
@@ -152,14 +155,14 @@ internal sealed class DownFindings
 
         foreach (var same in group.Osds.Select(FindFailure).OfType<OsdEvent>().GroupBy(static one => one.Kind, static one => one.Osd))
         {
-            var osds = Wording.Osds(same);
+            var (osds, was) = (Wording.Osds(same), same.Count() == 1 ? "was" : "were");
             yield return same.Key switch
             {
-                OsdEventKind.Stopped => $"{osds} shut down in an orderly way.",
+                OsdEventKind.Stopped => $"{osds} {was} shut down in an orderly way.",
                 OsdEventKind.Crashed => $"{osds} exited or crashed, while the host still responded.",
                 OsdEventKind.NoHeartbeat => $"{osds} missed heartbeats, as when a host, a network or a disk hangs.",
                 OsdEventKind.NoBeacon => $"{osds} stopped sending beacons to the monitors.",
-                _ => $"{osds} {(same.Count() == 1 ? "was" : "were")} still running when marked down.",
+                _ => $"{osds} {was} still running when marked down.",
             };
         }
 

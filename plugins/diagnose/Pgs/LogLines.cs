@@ -32,6 +32,10 @@ internal static partial class LogLines
     /// <summary>The oldest comes first. The log only adds evidence, so there are no lines if it is not available.</summary>
     public static Task<List<LogLine>> ReadAsync(ClusterData cluster) => ReadAsync(cluster, "cluster", "info");
 
+    /// <summary>The errors of the daemons, without those that repeat a health check.</summary>
+    public static async Task<List<LogLine>> ReadErrorsAsync(ClusterData cluster) =>
+        (await ReadAsync(cluster, "cluster", "error")).FindAll(static line => !HealthPattern().IsMatch(line.Message));
+
     /// <summary>The commands that change something.</summary>
     public static Task<List<LogLine>> ReadAuditAsync(ClusterData cluster) => ReadAsync(cluster, "audit", "info");
 
@@ -82,6 +86,9 @@ internal static partial class LogLines
 
     [GeneratedRegex(@"^(?<pg>[0-9]+\.[0-9a-f]+)(s[0-9]+)? shard (?<osd>[0-9]{1,9})(\([0-9]+\))? .*? : (?<text>[^,]{1,200})")]
     private static partial Regex ShardErrorPattern();
+
+    [GeneratedRegex(@"^(Health |overall HEALTH|\[(ERR|WRN)\] |\s)")]
+    private static partial Regex HealthPattern();
 
     [GeneratedRegex(@"^(Monitor daemon marked )?osd\.(?<osd>[0-9]{1,9}) .*?"
         + "(?<event>marked itself down|connection refused|reporters|no beacon|still running|boot$)")]

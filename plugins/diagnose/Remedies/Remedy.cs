@@ -81,7 +81,7 @@ internal sealed record Remedy(PgSurvey Survey, Forecast Before, Forecast After, 
             ChangeKind.Start => ($"bring {names} back", []),
             ChangeKind.MoveShards => ($"move {Wording.Count(upmaps.Count, "PG")} to OSDs that have room", upmaps.Select(Format)),
             ChangeKind.UnsetFlag => ($"unset {Wording.List(flags)}", flags.Select(static flag => Wording.Ceph("osd unset", flag))),
-            _ => ("raise the ratio until you have added OSDs or deleted data", ratios),
+            _ => ("raise the ratio, and set it back once you have added OSDs or deleted data", ratios),
         };
     }
 }

@@ -84,7 +84,7 @@ class CrushTests(IncidentTests):
     def test_erasure_code_on_one_host(self):
         self.cluster.ceph(*(f"osd crush set osd.{osd} 0.001 root=default host=h0" for osd in range(2, 6)),
                           "osd erasure-code-profile set wide k=2 m=2", "osd pool create coded 8 8 erasure wide")
-        self.assertEqual(["It reaches no usable OSD in hosts h1 and h2."], self.expect(("RULE_UNSATISFIED", "coded"))["evidence"])
+        self.assertEqual("It reaches no usable OSD in hosts h1 and h2.", self.expect(("RULE_UNSATISFIED", "coded"))["evidence"][0])
 
     def test_hdds_are_not_relabelled_for_a_new_rule(self):
         self.cluster.ceph("osd crush rm-device-class 0 2", "osd crush set-device-class ssd 0 2",
@@ -180,7 +180,7 @@ class DownOsdTests(IncidentTests):
         self.assertEqual(("lost_redundancy", None), (finding["harm"], finding["fix"]))
         self.assertNotIn("data_lost", self.preview_purge("osd.4"))
         self.assertRegex(finding["evidence"][0], "^(They|The first) went down")
-        self.assertIn("was shut down", finding["evidence"][1])
+        self.assertRegex(finding["evidence"][1], r"^osd\.\d and osd\.\d were shut down in an orderly way")
         self.cluster.start_daemon("osd.4", "osd.5")
         self.fix(self.expect(("OSD_OUT", "osd.4,osd.5")))
         self.expect_no_fault()
@@ -288,7 +288,7 @@ class DownOsdTests(IncidentTests):
         self.cluster.ceph("osd unset norecover")
         eventually(lambda: "unfound" in self.cluster.pgs()[0]["state"])
         finding = self.expect(("OSD_DOWN", second))
-        self.assertIn("unfound object", finding["evidence"][-1])
+        self.assertIn("unfound object", " ".join(finding["evidence"]))
         self.assertIn("data_lost", self.preview_purge(second))
         self.assertIsNone(finding["fix"])
 

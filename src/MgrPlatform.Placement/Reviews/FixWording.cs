@@ -52,7 +52,7 @@ internal static class FixWording
         {
             var fullest = after.Osds.MaxBy(after.LevelOf);
             yield return $"Writes stop when an OSD reaches {Percent(ratios.Full)}, and osd.{fullest} is at "
-                + $"{Percent(after.LevelOf(fullest))} once all data has moved.";
+                + $"{Percent(after.LevelOf(fullest))}, including any pending backfill.";
         }
     }
 
