@@ -10,13 +10,14 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Plugins.Prometheus;
 
 /// <summary>Runs a server on the configured address, or records why it cannot.</summary>
-/// <param name="tls">Null on a standby, which serves no metrics and, like Ceph's, only plain HTTP.</param>
+/// <param name="tls">Null on a standby, which serves no metrics and, like Ceph's, does not use cephadm's certificate.</param>
 /// <param name="isLastRun">The module is stopping, and not for a reload.</param>
 internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDelegate handler, Func<bool> isLastRun, ILogger log)
     : IAsyncDisposable
 {
     private PlainServer? _server;
-    private (string Address, int Port, bool WantsTls, Uri? Taken) _wanted;
+    private ServerCertificate? _certificate;
+    private (string Address, int Port, CertificateFiles Files, bool CephadmWantsTls, Uri? Taken) _wanted;
 
     public Uri? Uri { get; private set; }
 
@@ -24,11 +25,12 @@ internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDeleg
 
     /// <param name="taken">An endpoint that is reserved for another server, or null.</param>
     /// <returns>Whether <see cref="Uri"/> or <see cref="Problem"/> has changed.</returns>
-    public async Task<bool> FollowAsync(string address, int port, Uri? taken, CancellationToken cancellationToken)
+    public async Task<bool> FollowAsync(string address, int port, CertificateFiles files, Uri? taken, CancellationToken cancellationToken)
     {
-        var wanted = (address, port, tls is not null && await tls.IsRequiredAsync(cancellationToken), taken);
+        var wanted = (address, port, files, tls is not null && await tls.IsRequiredAsync(cancellationToken), taken);
         if (wanted == _wanted && Uri is not null)
         {
+            await (_certificate?.RenewAsync(cancellationToken) ?? Task.CompletedTask);
             return false;
         }
 
@@ -38,6 +40,10 @@ internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDeleg
         try
         {
             (Uri, Problem) = (await StartAsync(cancellationToken), null);
+        }
+        catch (UnusableSettingsException error)
+        {
+            (Uri, Problem) = (null, error.Message);
         }
         catch (CryptographicException error)
         {
@@ -75,11 +81,24 @@ internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDeleg
             return null;
         }
 
-        var certificate = _wanted.WantsTls
-            ? await tls!.GetCertificateAsync([shown, Dns.GetHostName(), .. ownAddresses], cancellationToken)
-            : null;
-        _server = new PlainServer(await ListenAsync(address, cancellationToken), certificate, handler, log);
-        return new UriBuilder(certificate is null ? "http" : "https", shown, await _server.StartAsync()).Uri;
+        _certificate = await LoadCertificateAsync([shown, Dns.GetHostName(), .. ownAddresses], cancellationToken);
+        _server = new PlainServer(await ListenAsync(address, cancellationToken), _certificate, handler, log);
+        return new UriBuilder(_certificate is null ? "http" : "https", shown, await _server.StartAsync()).Uri;
+    }
+
+    /// <summary>Returns null for plain HTTP. The operator's files take precedence over the certificate for cephadm.</summary>
+    private async Task<ServerCertificate?> LoadCertificateAsync(string[] names, CancellationToken cancellationToken)
+    {
+        if (!_wanted.Files.HasCertificate && !_wanted.CephadmWantsTls)
+        {
+            return _wanted.Files.ClientAuthorities.Length == 0 || tls is null
+                ? null
+                : throw new UnusableSettingsException("mgr/prometheus/client_ca_file needs TLS; set mgr/prometheus/crt_file too");
+        }
+
+        var certificate = new ServerCertificate(_wanted.Files, token => tls!.GetCertificateAsync(names, token), log);
+        await certificate.LoadAsync(cancellationToken);
+        return certificate;
     }
 
     /// <summary>A failure of this call is a <see cref="Problem"/> for the operator. Other failed calls are only retried.</summary>

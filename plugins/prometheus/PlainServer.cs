@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
 using MgrPlatform.Plugins.Prometheus.Tls;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -23,7 +22,7 @@ internal sealed class PlainServer : IHttpApplication<HttpContext>, IAsyncDisposa
     private readonly RequestDelegate _handler;
     private readonly ILogger _log;
 
-    public PlainServer(Socket socket, SslStreamCertificateContext? certificate, RequestDelegate handler, ILogger log)
+    public PlainServer(Socket socket, ServerCertificate? certificate, RequestDelegate handler, ILogger log)
     {
         (_handler, _log) = (handler, log);
         _connections = new ConnectionLimiter(MaxConnections, TimeProvider.System, log);

@@ -30,6 +30,15 @@ public sealed class PrometheusModule : MgrModule
     [ModuleOption(Description = "Port to listen on", Localized = true, Min = 0, Max = 65535)]
     public int ServerPort { get; private set; } = DefaultPort;
 
+    [ModuleOption(Description = "PEM file with the certificate chain; if set, the module serves HTTPS", SeeAlso = ["key_file"])]
+    public string CrtFile { get; private set; } = "";
+
+    [ModuleOption(Description = "PEM file with the private key; if empty, the key is read from crt_file", SeeAlso = ["crt_file"])]
+    public string KeyFile { get; private set; } = "";
+
+    [ModuleOption(Description = "PEM file with CA certificates; if set, each client needs a certificate from one", SeeAlso = ["crt_file"])]
+    public string ClientCaFile { get; private set; } = "";
+
     [ModuleOption(Description = "Omit the daemons' performance counters, which ceph-exporter provides; if not set, true from Ceph 18.2")]
     public bool ExcludePerfCounters { get; private set; } = true;
 
@@ -56,6 +65,8 @@ public sealed class PrometheusModule : MgrModule
 
     [ModuleOption(Description = NoCache)]
     public string StaleCacheStrategy { get; private set; } = "log";
+
+    private CertificateFiles Files => new(CrtFile, KeyFile, ClientCaFile, "mgr/prometheus/crt_file, key_file and client_ca_file");
 
     private bool WithCounters =>
         Host.Options.Find("exclude_perf_counters") is null ? ClusterSnapshot.MajorOf(Host.Identity) < 18 : !ExcludePerfCounters;
@@ -117,7 +128,7 @@ public sealed class PrometheusModule : MgrModule
         {
             if (await Host.GetActiveUriAsync(cancellationToken) is { } active)
             {
-                await listener.FollowAsync(ServerAddr, ServerPort, active, cancellationToken);
+                await listener.FollowAsync(ServerAddr, ServerPort, Files, active, cancellationToken);
             }
         }
     }
@@ -201,7 +212,7 @@ public sealed class PrometheusModule : MgrModule
 
     private async Task ListenAsync(Listener listener, CancellationToken cancellationToken)
     {
-        if (await listener.FollowAsync(ServerAddr, ServerPort, null, cancellationToken))
+        if (await listener.FollowAsync(ServerAddr, ServerPort, Files, null, cancellationToken))
         {
             await Host.SetUriAsync(listener.Uri, cancellationToken);
             ModuleHealthCheck[] checks = listener.Problem is { } problem

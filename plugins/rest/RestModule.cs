@@ -184,11 +184,12 @@ public sealed class RestModule : MgrModule
         try
         {
             var address = await settings.ResolveAsync(cancellationToken);
-            var certificate = settings.Ssl ? new ServerCertificate(Host, settings, Log) : null;
+            Task<CertificatePem> GenerateAsync(CancellationToken token) => GeneratedCertificate.GetAsync(Host, settings.Host, token);
+            var certificate = settings.Ssl ? new ServerCertificate(settings.Files, GenerateAsync, Log) : null;
             if (certificate is not null)
             {
                 await certificate.LoadAsync(cancellationToken);
-                renewing = certificate.FollowAsync(ending.Token);
+                renewing = certificate.FollowAsync(Host.Time, ending.Token);
             }
 
             using var streams = new CancellationTokenSource();

@@ -1,4 +1,3 @@
-using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
@@ -21,7 +20,7 @@ internal sealed class MonitoringTls(ModuleHost host)
 
     private volatile Orchestrator _orchestrator = Orchestrator.Unknown;
     private volatile bool _orchestratorRequiresTls;
-    private SslStreamCertificateContext? _certificate;
+    private CertificatePem? _certificate;
     private (long At, string Reason)? _failure;
 
     private enum Orchestrator
@@ -65,7 +64,7 @@ internal sealed class MonitoringTls(ModuleHost host)
 
     /// <param name="names">The host names and addresses of this manager.</param>
     /// <exception cref="CryptographicException">No certificate is available; the message gives the reason.</exception>
-    public async Task<SslStreamCertificateContext> GetCertificateAsync(IEnumerable<string> names, CancellationToken cancellationToken)
+    public async Task<CertificatePem> GetCertificateAsync(IEnumerable<string> names, CancellationToken cancellationToken)
     {
         if (_certificate is not null)
         {
@@ -84,10 +83,9 @@ internal sealed class MonitoringTls(ModuleHost host)
 
         try
         {
-            var certificate = _orchestrator == Orchestrator.WithCertificates
+            return _certificate = _orchestrator == Orchestrator.WithCertificates
                 ? await RequestCertificateAsync(cancellationToken)
                 : await new StoredAuthority(host.Store, host.Time).IssueAsync(names, cancellationToken);
-            return _certificate = SslStreamCertificateContext.Create(certificate, additionalCertificates: null, offline: true);
         }
         catch (Exception error) when (error is CryptographicException or ModuleCallException)
         {
@@ -112,7 +110,7 @@ internal sealed class MonitoringTls(ModuleHost host)
         (await ClusterSnapshot.ReadAsync(host, "mgr_map", cancellationToken)).Items("modules")
             .Any(static name => name.ValueEquals("cephadm"));
 
-    private async Task<X509Certificate2> RequestCertificateAsync(CancellationToken cancellationToken)
+    private async Task<CertificatePem> RequestCertificateAsync(CancellationToken cancellationToken)
     {
         var command = new JsonObject { ["prefix"] = CertificateCommand, ["module_name"] = "prometheus" };
         var reply = await SendAsync(command, cancellationToken);
@@ -123,7 +121,9 @@ internal sealed class MonitoringTls(ModuleHost host)
             throw new CryptographicException($"'ceph {CertificateCommand} prometheus' {cause}");
         }
 
-        return X509Certificate2.CreateFromPem(issued.Text("cert"), issued.Text("key"));
+        // An unusable reply must fail here, so that it is requested again.
+        using var _ = X509Certificate2.CreateFromPem(issued.Text("cert"), issued.Text("key"));
+        return new CertificatePem(issued.Text("cert"), issued.Text("key"));
     }
 
     private ValueTask<CommandReply> SendAsync(JsonObject command, CancellationToken cancellationToken) =>

@@ -14,7 +14,7 @@ internal sealed class StoredAuthority(ModuleStore store, TimeProvider time)
     private static readonly Oid ServerAuthentication = new("1.3.6.1.5.5.7.3.1");
 
     /// <summary>Issues a server certificate, and creates the CA first if there is none or it has expired.</summary>
-    public async Task<X509Certificate2> IssueAsync(IEnumerable<string> names, CancellationToken cancellationToken)
+    public async Task<CertificatePem> IssueAsync(IEnumerable<string> names, CancellationToken cancellationToken)
     {
         using var root = Load() ?? await CreateAsync(cancellationToken);
         using var rootKey = root.GetRSAPrivateKey()
@@ -39,7 +39,7 @@ internal sealed class StoredAuthority(ModuleStore store, TimeProvider time)
         using var issued = request.Create(
             root.SubjectName, X509SignatureGenerator.CreateForRSA(rootKey, RSASignaturePadding.Pkcs1), root.NotBefore, root.NotAfter,
             RandomNumberGenerator.GetBytes(16));
-        return issued.CopyWithPrivateKey(key);
+        return new CertificatePem(issued.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
     private X509Certificate2? Load()

@@ -1,4 +1,3 @@
-using System.Net.Security;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -17,13 +16,10 @@ internal static class TlsListening
         return builder.Build().Services;
     });
 
-    public static void Use(ListenOptions listen, SslStreamCertificateContext certificate)
+    public static void Use(ListenOptions listen, ServerCertificate certificate)
     {
         listen.KestrelServerOptions.ApplicationServices = Services.Value;
         listen.Protocols = HttpProtocols.Http1;
-        listen.UseHttps(new TlsHandshakeCallbackOptions
-        {
-            OnConnection = _ => new(new SslServerAuthenticationOptions { ServerCertificateContext = certificate }),
-        });
+        listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(certificate.CreateOptions()) });
     }
 }

@@ -1,8 +1,6 @@
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.Plugins.Rest.Certificates;
 using MgrPlatform.Plugins.Rest.Keys;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
@@ -57,10 +55,7 @@ internal sealed class RestServer : IAsyncDisposable
                 listen.Use(next => connection => connections.AcceptAsync(connection, next));
                 if (certificate is not null)
                 {
-                    listen.UseHttps(new TlsHandshakeCallbackOptions
-                    {
-                        OnConnection = _ => new(new SslServerAuthenticationOptions { ServerCertificateContext = certificate.Current }),
-                    });
+                    listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(certificate.CreateOptions()) });
                 }
             });
         });

@@ -10,6 +10,8 @@ internal sealed record ServerSettings(string Address, int Port, bool FindsPort, 
     /// <summary>The host name or address under which clients find the server.</summary>
     public string Host => HostOf(Address) ?? Dns.GetHostName();
 
+    public CertificateFiles Files => new(CertificateFile, KeyFile, ClientAuthorities: "", "mgr/rest/crt_file and mgr/rest/key_file");
+
     /// <returns>The host that a value of <c>server_addr</c> names, or null when it means all addresses.</returns>
     public static string? HostOf(string address) => address switch
     {

@@ -2,17 +2,19 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using MgrPlatform.Plugins.Rest.Server;
 
-namespace MgrPlatform.Plugins.Rest.Certificates;
+namespace MgrPlatform.Plugins;
 
 /// <summary>A certificate chain and its private key as PEM text. Both may be the same text.</summary>
 internal sealed record CertificatePem(string Chain, string Key)
 {
     private const int MaxFileLength = 1024 * 1024;
 
+    /// <summary>The CAs that must have issued a client's certificate, or null if clients need none.</summary>
+    public string? ClientAuthorities { get; init; }
+
     /// <summary>Reads the operator's files. If only one is named, it holds both the chain and the key.</summary>
-    /// <exception cref="UnusableSettingsException">A file cannot be read.</exception>
+    /// <exception cref="IOException">A file cannot be read.</exception>
     public static CertificatePem Read(string certificateFile, string keyFile)
     {
         var chain = ReadFile(certificateFile.Length > 0 ? certificateFile : keyFile);
@@ -38,7 +40,8 @@ internal sealed record CertificatePem(string Chain, string Key)
     /// <summary>Keeps the private key out of logs.</summary>
     public override string ToString() => nameof(CertificatePem);
 
-    private static string ReadFile(string path)
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public static string ReadFile(string path)
     {
         try
         {
@@ -56,8 +59,7 @@ internal sealed record CertificatePem(string Chain, string Key)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new UnusableSettingsException(
-                $"cannot read {path} ({error.Message}); check mgr/rest/crt_file and mgr/rest/key_file, and the file's permissions");
+            throw new IOException($"cannot read {path} ({error.Message})", error);
         }
     }
 

@@ -1,0 +1,112 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Plugins;
+
+/// <summary>The certificates for new TLS connections, which follow renewals.</summary>
+/// <param name="fallback">Supplies the certificate if the operator has named no file for it.</param>
+internal sealed class ServerCertificate(CertificateFiles files, Func<CancellationToken, Task<CertificatePem>> fallback, ILogger log)
+{
+    // Polling also sees what a file watcher misses: a replaced symbolic link (certbot, Kubernetes) and network file systems.
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+
+    private volatile Loaded? _current;
+    private string _lastProblem = "";
+
+    /// <summary>Returns the settings for one handshake. <see cref="LoadAsync"/> must have succeeded.</summary>
+    public SslServerAuthenticationOptions CreateOptions()
+    {
+        var current = _current ?? throw new InvalidOperationException("no certificate is loaded");
+        var options = new SslServerAuthenticationOptions { ServerCertificateContext = current.Server };
+        if (current.ClientAuthorities is { } authorities)
+        {
+            options.ClientCertificateRequired = true;
+            options.AllowTlsResume = false; // A resumed session would outlive the removal of its CA.
+            options.CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+
+                // A client's certificate must not make this process fetch the URLs that it names.
+                RevocationMode = X509RevocationMode.NoCheck,
+                DisableCertificateDownloads = true,
+            };
+            options.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
+        }
+
+        return options;
+    }
+
+    /// <exception cref="UnusableSettingsException">The files are unusable. The previous certificates stay in use.</exception>
+    public async Task LoadAsync(CancellationToken cancellationToken)
+    {
+        var supplied = files.HasCertificate ? null : await fallback(cancellationToken);
+        try
+        {
+            var pem = (supplied ?? CertificatePem.Read(files.Certificate, files.Key)) with
+            {
+                ClientAuthorities = files.ClientAuthorities.Length > 0 ? CertificatePem.ReadFile(files.ClientAuthorities) : null,
+            };
+            if (pem != _current?.Pem)
+            {
+                _current = new Loaded(pem, pem.Load(), LoadClientAuthorities(pem));
+                var leaf = _current.Server.TargetCertificate;
+                log.LogInformation("Using certificate {Subject}, valid until {Expiry:u}", leaf.Subject, leaf.NotAfter.ToUniversalTime());
+            }
+        }
+        catch (IOException error)
+        {
+            throw new UnusableSettingsException($"{error.Message}; check {files.Options}, and the file's permissions");
+        }
+        catch (Exception error) when (error is CryptographicException or NotSupportedException)
+        {
+            var names = $"{files.Certificate} {files.Key}".Trim();
+            throw new UnusableSettingsException($"cannot load the certificate from {names}: {error.Message}; check {files.Options}");
+        }
+    }
+
+    /// <summary>Loads a renewed certificate if there is one. A failure is logged once.</summary>
+    public async Task RenewAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await LoadAsync(cancellationToken);
+            _lastProblem = "";
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            if (error.Message != _lastProblem)
+            {
+                _lastProblem = error.Message;
+                log.LogWarning("Keeping the current certificate: {Reason}", _lastProblem);
+            }
+        }
+    }
+
+    /// <summary>Loads each renewed certificate, until it is cancelled.</summary>
+    public async Task FollowAsync(TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(PollInterval, time);
+        while (await timer.WaitForNextTickAsync(cancellationToken))
+        {
+            await RenewAsync(cancellationToken);
+        }
+    }
+
+    private X509Certificate2Collection? LoadClientAuthorities(CertificatePem pem)
+    {
+        if (pem.ClientAuthorities is null)
+        {
+            return null;
+        }
+
+        X509Certificate2Collection authorities = [];
+        authorities.ImportFromPem(pem.ClientAuthorities);
+        return authorities.Count > 0
+            ? authorities
+            : throw new UnusableSettingsException($"{files.ClientAuthorities} has no PEM certificate; check {files.Options}");
+    }
+
+    private sealed record Loaded(CertificatePem Pem, SslStreamCertificateContext Server, X509Certificate2Collection? ClientAuthorities);
+}

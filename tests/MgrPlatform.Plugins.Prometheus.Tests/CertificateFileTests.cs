@@ -1,0 +1,115 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using MgrPlatform.PluginSdk.Testing;
+
+namespace MgrPlatform.Plugins.Prometheus.Tests;
+
+public sealed class CertificateFileTests : IDisposable
+{
+    private static readonly DateTimeOffset Start = DateTimeOffset.UtcNow.AddDays(-1);
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("mgrp-prometheus-").FullName;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private string ServerFile => Path.Combine(_folder, "server.pem");
+
+    private string AuthorityFile => Path.Combine(_folder, "ca.pem");
+
+    [Fact]
+    public async Task A_renewed_certificate_is_served_on_the_same_port()
+    {
+        WriteServer("first");
+        await using var exporter = await ExporterFixture.StartAsync(setup => setup.Options["crt_file"] = ServerFile);
+        Assert.Equal("CN=first", await ScrapeAsync(exporter, null));
+
+        WriteServer("second");
+
+        // Any change of an option makes the module look at the files now instead of within five seconds.
+        for (var entries = 1; await ScrapeAsync(exporter, null) != "CN=second"; entries++)
+        {
+            Assert.True(entries < 10_000, "the old certificate is still served");
+            await exporter.Host.SetOptionAsync("healthcheck_history_max_entries", $"{entries}");
+        }
+
+        Assert.Empty(exporter.Host.Health);
+    }
+
+    [Fact]
+    public async Task With_a_client_CA_only_its_clients_get_metrics()
+    {
+        using var authority = Issue("ca", null);
+        using var impostor = Issue("ca", null);
+        using var trusted = Issue("prometheus", authority);
+        using var untrusted = Issue("prometheus", impostor);
+        WriteServer("server");
+        await File.WriteAllTextAsync(AuthorityFile, authority.ExportCertificatePem(), Token);
+        await using var exporter = await ExporterFixture.StartAsync(setup =>
+            (setup.Options["crt_file"], setup.Options["client_ca_file"]) = (ServerFile, AuthorityFile));
+
+        Assert.Equal("CN=server", await ScrapeAsync(exporter, trusted));
+        await Assert.ThrowsAsync<HttpRequestException>(() => ScrapeAsync(exporter, untrusted));
+        await Assert.ThrowsAsync<HttpRequestException>(() => ScrapeAsync(exporter, null));
+    }
+
+    [Theory]
+    [InlineData("missing.pem", "", "cannot read .*missing.pem")]
+    [InlineData("server.pem", "empty.pem", "empty.pem has no PEM certificate")]
+    [InlineData("", "server.pem", "client_ca_file needs TLS")]
+    public async Task Unusable_files_never_fall_back_to_plain_HTTP(string server, string authority, string expected)
+    {
+        WriteServer("server");
+        await File.WriteAllTextAsync(Path.Combine(_folder, "empty.pem"), "", Token);
+        await using var host = await TestHost.StartAsync<PrometheusModule>(setup =>
+        {
+            (setup.Options["server_addr"], setup.Options["server_port"]) = ("127.0.0.1", "0");
+            setup.Options["crt_file"] = server.Length > 0 ? Path.Combine(_folder, server) : "";
+            setup.Options["client_ca_file"] = authority.Length > 0 ? Path.Combine(_folder, authority) : "";
+        });
+
+        await host.UntilAsync(static host => host.Health.ContainsKey("PROMETHEUS_NOT_LISTENING"));
+
+        Assert.Null(host.PublishedUri);
+        Assert.Matches(expected, host.Health["PROMETHEUS_NOT_LISTENING"].Summary);
+    }
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    /// <summary>Returns the subject of the server's certificate.</summary>
+    private static async Task<string?> ScrapeAsync(ExporterFixture exporter, X509Certificate2? own)
+    {
+        string? subject = null;
+        using var client = new HttpClient(new SocketsHttpHandler
+        {
+            SslOptions =
+            {
+                ClientCertificates = own is null ? null : [own],
+                RemoteCertificateValidationCallback = (_, shown, _, _) => (subject = shown?.Subject) is not null,
+            },
+        });
+        var page = await client.GetStringAsync(exporter.Host.PublishedUri + "metrics", Token);
+        Assert.Contains("\nceph_health_status 0\n", page, StringComparison.Ordinal);
+        return subject;
+    }
+
+    private static X509Certificate2 Issue(string name, X509Certificate2? issuer)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(issuer is null, false, 0, true));
+        if (issuer is null)
+        {
+            return request.CreateSelfSigned(Start, Start.AddDays(90));
+        }
+
+        using var issued = request.Create(issuer, Start, Start.AddDays(90), RandomNumberGenerator.GetBytes(8));
+        return issued.CopyWithPrivateKey(key);
+    }
+
+    private void WriteServer(string name)
+    {
+        using var certificate = Issue(name, null);
+        using var key = certificate.GetECDsaPrivateKey()!;
+        File.WriteAllText(ServerFile, certificate.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem());
+    }
+}
