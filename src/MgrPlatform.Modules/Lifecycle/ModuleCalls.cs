@@ -5,6 +5,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Confined;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
@@ -57,7 +58,12 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
             throw new ModuleCallException(-Errno.NotSupported, refusal);
         }
 
-        agent.Log.UnknownMembers.CheckParameters(method, parameters);
+        // The sandbox replaces the parameters of some calls with its marker, which the module has not sent.
+        if (parameters.ValueKind != JsonValueKind.Object || !Flag(parameters, ConfinedCalls.Marker))
+        {
+            agent.Log.UnknownMembers.CheckParameters(method, parameters);
+        }
+
         return await call.Handler(this, parameters, cancellationToken);
     }
 
