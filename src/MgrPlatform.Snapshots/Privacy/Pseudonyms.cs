@@ -18,7 +18,7 @@ internal sealed class Pseudonyms
         "k8sevents", "localpool", "mds_autoscaler", "mirroring", "nfs", "orchestrator", "osd_perf_query", "osd_support", "pg_autoscaler",
         "progress", "prometheus", "rbd_support", "restful", "rgw", "rook", "selftest", "smb", "snap_schedule", "stats", "status",
         "telegraf", "telemetry", "test_orchestrator", "volumes", "zabbix", "nvmeof", "fsstatus", "rest", "webhook",
-        "checkup", "diagnose", "preview", "rebalance",
+        "checkup", "diagnose", "preview", "rebalance", "volume_usage",
     ];
 
     private readonly Dictionary<string, Dictionary<string, string>> _byKind = [];

@@ -19,7 +19,10 @@ public sealed class OperatorMessageTests
             ["fsstatus", "iostat", "nfs", "rest", "restful", "webhook"], // Three are mgr_initial_modules.
             list["enabled_modules"]!.AsArray().Select(name => name!.ToString()));
         Assert.Equal(
-            ["checkup true ", "diagnose true ", "greeter_js true ", "preview true ", "prometheus true ", "rebalance true "],
+            [
+                "checkup true ", "diagnose true ", "greeter_js true ", "preview true ", "prometheus true ", "rebalance true ",
+                "volume_usage true ",
+            ],
             list["disabled_modules"]!.AsArray().Select(found => $"{found!["name"]} {found["can_run"]} {found["error_string"]}"));
 
         Assert.Equal(-Errno.NotFound, (await cluster.SayAsync("mgr module enable nosuch")).Code);

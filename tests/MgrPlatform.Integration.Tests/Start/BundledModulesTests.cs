@@ -16,7 +16,8 @@ public sealed class BundledModulesTests
         Assert.Equal(
             [
                 "checkup python Disabled", "diagnose dotnet Disabled", "fsstatus python Running", "preview dotnet Disabled",
-                "prometheus dotnet Disabled", "rebalance dotnet Disabled", "rest dotnet Running", "webhook javascript Running",
+                "prometheus dotnet Disabled", "rebalance dotnet Disabled", "rest dotnet Running", "volume_usage python Disabled",
+                "webhook javascript Running",
             ],
             cluster.Dev.Managers.Modules.Select(module => $"{module.Name} {module.Kind} {module.State}"));
         await AssertRepliesAsync(cluster, "fs status", "webhook ls", "auth_key_list", "status", "osd tree");

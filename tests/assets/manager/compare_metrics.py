@@ -4,7 +4,7 @@ import sys
 
 # plugins/prometheus/README.md has the reasons.
 OTHERWISE = re.compile(
-    r'mgrp_|ceph_prometheus_collect_|ceph_mgr_module_\w+ name=(checkup|diagnose|fsstatus|preview|rebalance|rest|webhook)$')
+    r'mgrp_|ceph_prometheus_collect_|ceph_mgr_module_\w+ name=(checkup|diagnose|fsstatus|preview|rebalance|rest|volume_usage|webhook)$')
 
 MIB = 1024 * 1024
 

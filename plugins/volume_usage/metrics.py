@@ -1,0 +1,46 @@
+"""The Prometheus series of the volumes. An unknown value has no series."""
+
+from typing import Optional
+
+from mgrp import Gauge
+
+from .volume import Volume
+
+_MAX_LABEL = 256
+_LABELS = ["kind", "pool", "name", "pvc_namespace", "pvc", "pv"]
+
+USED = Gauge("used_bytes", "Space that the volume uses, before replication", _LABELS, unit="bytes")
+SIZE = Gauge("size_bytes", "Provisioned size of the image, or quota of the subvolume", _LABELS, unit="bytes")
+SNAPSHOTS = Gauge("snapshots", "Snapshots of the volume", _LABELS)
+MEASURED = Gauge("measured_timestamp_seconds", "When the volume was last read", _LABELS)
+COMPLETE = Gauge("source_complete", "1 if every volume of the pool or file system was read in the last refresh", ["kind", "pool"])
+
+
+def publish(kind: str, pool: str, volume: Volume) -> None:
+    labels = _labels(kind, pool, volume)
+    measured_at = None if volume.has_failed and volume.snapshots is None else volume.measured_at
+    values: dict[Gauge, Optional[float]] = {USED: volume.used, SIZE: volume.size, SNAPSHOTS: volume.snapshots, MEASURED: measured_at}
+    for gauge, value in values.items():
+        if value is None:
+            gauge.remove(**labels)
+        else:
+            gauge.labels(**labels).set(value)
+
+
+def remove(kind: str, pool: str, volume: Volume) -> None:
+    for gauge in (USED, SIZE, SNAPSHOTS, MEASURED):
+        gauge.remove(**_labels(kind, pool, volume))
+
+
+def publish_source(kind: str, pool: str, is_complete: bool) -> None:
+    COMPLETE.labels(kind=kind, pool=pool[:_MAX_LABEL]).set(int(is_complete))
+
+
+def remove_source(kind: str, pool: str) -> None:
+    COMPLETE.remove(kind=kind, pool=pool[:_MAX_LABEL])
+
+
+def _labels(kind: str, pool: str, volume: Volume) -> dict[str, str]:
+    owner = volume.owner
+    values = [kind, pool, volume.name, owner.namespace, owner.claim, owner.persistent_volume]
+    return {label: (value or "")[:_MAX_LABEL] for label, value in zip(_LABELS, values)}

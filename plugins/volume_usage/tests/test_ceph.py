@@ -1,0 +1,106 @@
+"""The module's values on real Ceph, in a sidecar with the documented keys. VOLUMES sets how many images and subvolumes there are."""
+
+import json
+import os
+import signal
+import unittest
+import uuid
+
+from staging import MGRP, RELEASES, Cluster, eventually
+
+COUNT = int(os.environ.get("VOLUMES", 20))
+MIB = 1024 * 1024
+
+
+def name_of(number):
+    return f"csi-vol-{uuid.UUID(int=number)}"
+
+
+@unittest.skipUnless(MGRP and os.environ.get("MGRP_TESTS") == "full", "needs MGRP and MGRP_TESTS=full")
+class Ceph16Tests(unittest.TestCase):
+    RELEASE = "16.2"
+
+    @classmethod
+    def setUpClass(cls):
+        if not (RELEASES[cls.RELEASE] / "usr/bin/ceph-osd").exists():
+            problem = AssertionError if os.environ.get("CI") == "true" else unittest.SkipTest
+            raise problem(f"Ceph {cls.RELEASE} is not installed in {RELEASES[cls.RELEASE]}")
+        cls.cluster = Cluster(cls.RELEASE)
+        cls.addClassCleanup(cls.cluster.remove)
+        cls.cluster.start()
+        cls.cluster.shell(f"python3 populate.py create {COUNT}")
+        cls.cluster.start_sidecar()
+
+    def refresh(self):
+        self.cluster.sidecar("volume refresh")
+        return {f"{row['pool']}/{row['name']}": row for row in self.cluster.usage("--limit 0 --wait 300")}
+
+    def differences(self):
+        expected = json.loads(self.cluster.shell("python3 populate.py expect"))
+        rows = self.refresh()
+        found = {name: [row["used"], row["size"], row["snapshots"]] for name, row in rows.items() if "@trash-" not in name}
+        return {name: (found.get(name), expected.get(name)) for name in {*found, *expected} if found.get(name) != expected.get(name)}
+
+    def test_every_value_is_that_of_rbd_du_and_subvolume_info(self):
+        # CephFS updates the size of a directory some seconds after a write.
+        eventually(self.differences, lambda differences: not differences)
+
+        rows = self.refresh()
+        self.assertGreater(len(rows), COUNT)
+        self.assertEqual([(4 * MIB, "in the trash")], [(row["used"], row["note"]) for name, row in rows.items() if "@trash-" in name])
+        self.assertEqual(COUNT // 10, sum(row["note"] == "has no fast-diff" for row in rows.values()))
+
+    def test_owners_come_from_the_metadata_or_else_the_journal(self):
+        rows = self.refresh()
+
+        for place in ("rbd", "cephfs/csi"):
+            owners = [[rows[f"{place}/{name_of(number)}"][key] for key in ("namespace", "claim", "pv")] for number in (2, 1)]
+            self.assertEqual([["team2", "data-2", "pvc-2"], ["journaled", None, "pvc-1"]], owners)
+
+    def test_an_invalid_object_map_is_not_scanned(self):
+        self.cluster.shell("rbd create late -s 8 --image-feature layering; rbd feature enable late exclusive-lock object-map fast-diff")
+        self.addCleanup(self.cluster.shell, "rbd rm late")
+
+        row = self.refresh()["rbd/late"]
+
+        self.assertEqual((None, "needs 'rbd object-map rebuild'"), (row["used"], row["note"]))
+
+    def test_volumes_that_are_deleted_during_a_refresh_disappear_without_an_error(self):
+        self.cluster.sidecar(f"config set mgr mgr/volume_usage/max_rate {COUNT / 5}")
+        self.cluster.sidecar("volume refresh")
+        self.cluster.shell(f"python3 populate.py delete {COUNT}")
+
+        notes = [row["note"] for row in self.cluster.usage("--limit 0 --wait 300")]
+        self.cluster.sidecar("config rm mgr mgr/volume_usage/max_rate")
+
+        self.assertEqual([], [note for note in notes if note and "cannot be read" in note])
+        self.assertEqual([], [name for name in self.refresh() for number in range(0, COUNT, 10) if name.endswith(name_of(number))])
+
+    def test_a_frozen_mds_hides_no_pool_and_does_not_block_a_reload(self):
+        before = self.refresh()
+        mds = int((self.cluster.folder / "mds.m.pid").read_text())
+        self.cluster.sidecar("config set mgr mgr/volume_usage/max_rate 2")
+        self.cluster.sidecar("config set mgr mgr/volume_usage/quota_warning_ratio 0.9")
+        self.cluster.sidecar("volume refresh")
+        self.cluster.usage("--wait 2")
+        os.kill(mds, signal.SIGSTOP)
+        try:
+            self.cluster.sidecar("config rm mgr mgr/volume_usage/max_rate")
+            rows = eventually(lambda: self.cluster.usage("--limit 0"), lambda rows: rows[0]["name"] == "*")
+            self.assertEqual(("cephfs", "no response"), (rows[0]["pool"], rows[0]["note"][:11]))
+            self.assertEqual(len(before), len(rows) - 1)
+            self.assertGreaterEqual(min(row["age"] for row in rows[1:] if row["pool"] == "cephfs"), 20)
+            eventually(lambda: self.cluster.sidecar("health"), lambda health: "cannot be checked" in health)
+
+            self.cluster.sidecar("module reload volume_usage")
+            totals = eventually(lambda: self.cluster.usage("--by pool"), lambda totals: totals[0]["note"].startswith("usage of"))
+            self.assertEqual([("rbd", True), ("cephfs", False)], [(total["pool"], total["size"] is not None) for total in totals])
+        finally:
+            os.kill(mds, signal.SIGCONT)
+
+        eventually(self.refresh, lambda rows: rows.keys() == before.keys())
+        self.assertEqual(0, json.loads(self.cluster.sidecar("module info volume_usage -f json"))["restarts"])
+
+
+class Ceph20Tests(Ceph16Tests):
+    RELEASE = "20.2"
