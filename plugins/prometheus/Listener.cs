@@ -28,9 +28,8 @@ internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDeleg
     public async Task<bool> FollowAsync(string address, int port, CertificateFiles files, Uri? taken, CancellationToken cancellationToken)
     {
         var wanted = (address, port, files, tls is not null && await tls.IsRequiredAsync(cancellationToken), taken);
-        if (wanted == _wanted && Uri is not null)
+        if (wanted == _wanted && Uri is not null && !await HaveClientAuthoritiesChangedAsync(cancellationToken))
         {
-            await (_certificate?.RenewAsync(cancellationToken) ?? Task.CompletedTask);
             return false;
         }
 
@@ -65,6 +64,17 @@ internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDeleg
         await (_server?.DrainAsync(isLastRun) ?? Task.CompletedTask);
         await (_server?.DisposeAsync() ?? ValueTask.CompletedTask);
         _server = null;
+    }
+
+    /// <summary>
+    /// Loads renewed certificates. New CAs for clients need a new server, because a client whose CA was removed would otherwise keep
+    /// its connection.
+    /// </summary>
+    private async Task<bool> HaveClientAuthoritiesChangedAsync(CancellationToken cancellationToken)
+    {
+        var before = _certificate?.ClientAuthorities;
+        await (_certificate?.RenewAsync(cancellationToken) ?? Task.CompletedTask);
+        return before != _certificate?.ClientAuthorities;
     }
 
     private async Task<Uri?> StartAsync(CancellationToken cancellationToken)

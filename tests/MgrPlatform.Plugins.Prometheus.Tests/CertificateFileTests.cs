@@ -52,6 +52,32 @@ public sealed class CertificateFileTests : IDisposable
         await Assert.ThrowsAsync<HttpRequestException>(() => ScrapeAsync(exporter, null));
     }
 
+    [Fact]
+    public async Task A_client_loses_its_connection_when_its_CA_is_removed()
+    {
+        using var authority = Issue("ca", null);
+        using var next = Issue("next", null);
+        using var own = Issue("prometheus", authority);
+        WriteServer("server");
+        await File.WriteAllTextAsync(AuthorityFile, authority.ExportCertificatePem(), Token);
+        await using var exporter = await ExporterFixture.StartAsync(setup =>
+            (setup.Options["crt_file"], setup.Options["client_ca_file"]) = (ServerFile, AuthorityFile));
+        using var client = CreateClient(own, static _ => { });
+        var url = exporter.Host.PublishedUri + "metrics";
+        await client.GetStringAsync(url, Token);
+
+        await File.WriteAllTextAsync(AuthorityFile, next.ExportCertificatePem(), Token);
+
+        await Assert.ThrowsAsync<HttpRequestException>(async () =>
+        {
+            for (var entries = 1; entries < 10_000; entries++)
+            {
+                await exporter.Host.SetOptionAsync("healthcheck_history_max_entries", $"{entries}");
+                await client.GetStringAsync(url, Token);
+            }
+        });
+    }
+
     [Theory]
     [InlineData("missing.pem", "", "cannot read .*missing.pem")]
     [InlineData("server.pem", "empty.pem", "empty.pem has no PEM certificate")]
@@ -79,18 +105,24 @@ public sealed class CertificateFileTests : IDisposable
     private static async Task<string?> ScrapeAsync(ExporterFixture exporter, X509Certificate2? own)
     {
         string? subject = null;
-        using var client = new HttpClient(new SocketsHttpHandler
-        {
-            SslOptions =
-            {
-                ClientCertificates = own is null ? null : [own],
-                RemoteCertificateValidationCallback = (_, shown, _, _) => (subject = shown?.Subject) is not null,
-            },
-        });
+        using var client = CreateClient(own, shown => subject = shown);
         var page = await client.GetStringAsync(exporter.Host.PublishedUri + "metrics", Token);
         Assert.Contains("\nceph_health_status 0\n", page, StringComparison.Ordinal);
         return subject;
     }
+
+    private static HttpClient CreateClient(X509Certificate2? own, Action<string> onServerSubject) => new(new SocketsHttpHandler
+    {
+        SslOptions =
+        {
+            ClientCertificates = own is null ? null : [own],
+            RemoteCertificateValidationCallback = (_, shown, _, _) =>
+            {
+                onServerSubject(shown?.Subject ?? "");
+                return shown is not null;
+            },
+        },
+    });
 
     private static X509Certificate2 Issue(string name, X509Certificate2? issuer)
     {

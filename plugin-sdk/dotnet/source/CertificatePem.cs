@@ -59,7 +59,9 @@ internal sealed record CertificatePem(string Chain, string Key)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new IOException($"cannot read {path} ({error.Message})", error);
+            // The host would take .NET's own message for a denied write, and advise granting write access.
+            var reason = error is UnauthorizedAccessException ? "this process may not read it" : error.Message;
+            throw new IOException($"cannot read {path} ({reason})", error);
         }
     }
 

@@ -15,6 +15,9 @@ internal sealed class ServerCertificate(CertificateFiles files, Func<Cancellatio
     private volatile Loaded? _current;
     private string _lastProblem = "";
 
+    /// <summary>The PEM text of the CAs for clients that is in use, or null.</summary>
+    public string? ClientAuthorities => _current?.Pem.ClientAuthorities;
+
     /// <summary>Returns the settings for one handshake. <see cref="LoadAsync"/> must have succeeded.</summary>
     public SslServerAuthenticationOptions CreateOptions()
     {
