@@ -18,6 +18,7 @@ TICK_S = 5
 DISCOVERY_S = 60
 MAX_WAIT_S = 600
 STOP_S = 2
+MIN_RATE = 0.1
 REPLICATED = 1
 
 CLIENT_OPTIONS = {
@@ -37,14 +38,14 @@ NAMESPACE = Argument("Only the volumes of this Kubernetes namespace", example="s
 POOL = Argument("Only the volumes of this RBD pool or file system", example="rbd")
 MATCH = Argument("Only the volumes whose name, claim or PersistentVolume matches this pattern", example="data-*")
 BY = Argument("Show totals instead of single volumes", example="namespace")
-LIMIT = Argument("How many volumes to show; 0 shows all", example="100")
+LIMIT = Argument("How many single volumes to show; by default 20, and 0 shows all", example="100")
 WAIT = Argument("Seconds to wait for refreshes that are due or running", example="60")
 
 
 class Module(MgrModule):
     MODULE_OPTIONS = [
         Option("interval", type="secs", default=300, min=1, runtime=True, desc="Pause between two refreshes of a pool or file system"),
-        Option("max_rate", type="float", default=100, min=0.1, runtime=True, desc="Volumes to read per second, in all pools together"),
+        Option("max_rate", type="float", default=100, min=MIN_RATE, runtime=True, desc="Volumes to read per second in all pools"),
         Option("quota_warning_ratio", type="float", default=0, min=0, max=1, runtime=True,
                desc="Raise SUBVOLUME_NEAR_QUOTA at this fraction of a quota, such as 0.85; 0 disables the check"),
     ]
@@ -53,7 +54,7 @@ class Module(MgrModule):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self._pace = Pace(lambda: self._number("max_rate"))
+        self._pace = Pace(lambda: max(MIN_RATE, self._number("max_rate")))
         self._wake = threading.Event()
         self._lock = threading.Lock()
         self._sources: dict[tuple[str, str, int], Source] = {}

@@ -41,9 +41,13 @@ class Row(NamedTuple):
 def list_rows(source: Source) -> list[Row]:
     """A source whose list may lack volumes gets a row for them, so that no reader takes the list for complete."""
     rows = [Row(source, volume) for volume in source.volumes]
-    if note := source.problem or (None if source.refreshed_at else "the first refresh has not finished"):
+    if note := source.problem or _find_first_refresh(source):
         rows.append(Row(source, Volume("*", note=note, has_failed=True)))
     return rows
+
+
+def _find_first_refresh(source: Source) -> Optional[str]:
+    return None if source.refreshed_at else "the first refresh has not finished; --wait 60 waits for it"
 
 
 def select(sources: Iterable[Source], namespace: Optional[str], pattern: Optional[str]) -> list[Row]:
@@ -66,7 +70,9 @@ def largest(rows: list[Row], limit: int) -> Table:
 
     gaps = [row for row in rows if row.is_gap]
     volumes = sorted((row for row in rows if not row.is_gap), key=rank)
-    table = Table(["namespace", "claim", "kind", "pool", "name", _USED, _SIZE, Column("full", "percent"), _SNAPSHOTS, _AGE, "pv", "note"])
+    table = Table(
+        ["namespace", "claim", "kind", "pool", "name", _USED, _SIZE, Column("full", "percent"), _SNAPSHOTS, _AGE, "pv", "note"],
+        title=f"The largest {limit} of {len(volumes)} volumes" if 0 < limit < len(volumes) else "")
     for row in gaps + volumes[:limit or None]:
         source, volume = row
         owner = volume.owner
@@ -126,7 +132,8 @@ def find_problem(source: Source) -> Optional[str]:
 def quota_checks(file_systems: list[Source], ratio: float) -> dict[str, dict[str, Any]]:
     rows = [row for source in file_systems for row in list_rows(source)]
     full = sorted((row for row in rows if (row.quota_used or 0) >= ratio), key=lambda row: -(row.quota_used or 0))
-    problems = [f"{source.name}: {problem}" for source in file_systems if (problem := find_problem(source))]
+    problems = [f"{source.name}: {problem}" for source in file_systems
+                if (problem := find_problem(source) or _find_first_refresh(source))]
     checks = {}
     if full:
         checks["SUBVOLUME_NEAR_QUOTA"] = {

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Callable, Generator, Optional
 
 from . import metrics
-from .volume import Volume
+from .volume import Volume, explain
 
 _RETRY_S = 30
 _SILENCE_S = 20
@@ -93,7 +93,7 @@ class Source:
                     self._last_activity = time.monotonic()
         except Exception as error:
             # The volumes keep their last values, whose age shows that they are old.
-            self._error = str(error) or type(error).__name__
+            self._error = explain(error)
         else:
             self._keep_only(seen)
             self._error = None

@@ -1,5 +1,6 @@
 """What the module knows about one volume."""
 
+import errno
 import time
 from dataclasses import dataclass, field
 from typing import Optional
@@ -32,4 +33,12 @@ class Volume:
 
 
 def unreadable(name: str, error: Exception) -> Volume:
-    return Volume(name, note=f"cannot be read: {error}", has_failed=True)
+    return Volume(name, note=f"cannot be read: {explain(error)}", has_failed=True)
+
+
+def explain(error: Exception) -> str:
+    text = str(error) or type(error).__name__
+    if getattr(error, "errno", None) == errno.EPERM:
+        # A client keeps the OSD capabilities with which it has connected.
+        return f"{text}; check the capabilities of client.mgrp-reader.volume_usage, and then reload the module"
+    return text

@@ -87,6 +87,9 @@ class ReportTests(unittest.TestCase):
         self.assertEqual(["fs/csi/full (claim shop/orders) uses 95% of its quota"], checks["SUBVOLUME_NEAR_QUOTA"]["detail"])
         self.assertEqual(["fs: no MDS"], checks["SUBVOLUME_USAGE_UNKNOWN"]["detail"])
 
+    def test_quotas_are_unknown_until_the_first_refresh_has_finished(self):
+        self.assertEqual(["SUBVOLUME_USAGE_UNKNOWN"], list(report.quota_checks([self.refreshed("cephfs", "fs")], 0.9)))
+
     def test_the_pace_spreads_the_volumes_of_all_sources_over_time(self):
         pace = Pace(lambda: 4)
         pace.stopping = mock.Mock(threading.Event, **{"wait.return_value": False})
