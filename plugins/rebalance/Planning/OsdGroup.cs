@@ -11,6 +11,8 @@ internal sealed class OsdGroup
     private const int NoDomain = -1;
 
     private readonly Layout _layout;
+
+    // By OSD ID. OSDs outside this group have NoDomain.
     private readonly int[] _domainOf;
     private readonly int _domains;
 
@@ -20,12 +22,13 @@ internal sealed class OsdGroup
         Osds = osds;
         IsNearlyEmpty = osds.TrueForAll(static osd => osd.PartBytes.Sum() < MinData * osd.Size);
 
-        var widest = layout.Parts.Where(part => part.Allowed.Contains(osds[0].Id))
+        // Of the failure domains that the rules use for these OSDs, the outermost one has the fewest buckets.
+        var outermost = layout.Parts.Where(part => part.Allowed.Contains(osds[0].Id))
             .SelectMany(static part => part.Limits)
             .Distinct()
             .MinBy(limit => osds.DistinctBy(osd => limit.BucketOf[osd.Id]).Count());
         _domainOf = [.. Enumerable.Repeat(NoDomain, layout.Osds.Max(static osd => osd.Id) + 1)];
-        foreach (var domain in osds.GroupBy(osd => (widest?.BucketOf[osd.Id], osd.Info.DeviceClass)))
+        foreach (var domain in osds.GroupBy(osd => (outermost?.BucketOf[osd.Id], osd.Info.DeviceClass)))
         {
             foreach (var osd in domain)
             {
@@ -69,9 +72,21 @@ internal sealed class OsdGroup
     {
         var maxPerDomain = (count / _domains) + 1;
         var taken = new int[_domains];
-        return _layout.EmptiestFirst
-            .Where(osd => Contains(osd.Id) && osd.CanReceive && taken[_domainOf[osd.Id]]++ < maxPerDomain)
-            .Take(count);
+        var remaining = count;
+        foreach (var osd in _layout.EmptiestFirst)
+        {
+            if (remaining <= 0)
+            {
+                yield break;
+            }
+
+            if (Contains(osd.Id) && osd.CanReceive && taken[DomainOf(osd)] < maxPerDomain)
+            {
+                taken[DomainOf(osd)]++;
+                remaining--;
+                yield return osd;
+            }
+        }
     }
 
     /// <summary>The OSDs in the same failure domain, emptiest first. They can take shards that no other domain can.</summary>
