@@ -110,7 +110,11 @@ class Server(Bundled):
 
 
 class Prometheus(Server):
-    samples = {"rbd_stats_pools": ["absent", ""], "stale_cache_strategy": ["fail", "return"]}
+    samples = {
+        "rbd_stats_pools": ["absent", ""], "stale_cache_strategy": ["fail", "return"],
+        # The checks scrape over plain HTTP.
+        "crt_file": [""], "key_file": [""], "client_ca_file": [""],
+    }
 
 
 class Rest(Server):
