@@ -79,7 +79,7 @@ internal sealed class Ports(World world, Term term)
 
     /// <summary>A module whose package was dropped gets a new agent, which numbers its runs from 1 again.</summary>
     private (ModuleAgent Agent, int Number)? CurrentRunOf(string module) =>
-        term.Host.FindAgent(module) is { Standing.CurrentRun: { } number } agent ? (agent, number) : null;
+        term.Host.FindAgent(module) is { Snapshot.CurrentRun: { } number } agent ? (agent, number) : null;
 
     private sealed record Use(SimulatedRunner Run, SafeHandle Socket)
     {

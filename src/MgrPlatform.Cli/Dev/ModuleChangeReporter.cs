@@ -22,9 +22,9 @@ internal sealed class ModuleChangeReporter
             return status.State is ModuleState.Discovered or ModuleState.Disabled ? null : ModuleLine.Of(status);
         }
 
-        if (status.Situation.Condition == ModuleCondition.Building)
+        if (status.Availability.Kind == AvailabilityKind.Building)
         {
-            return before.Situation.Condition == ModuleCondition.Building ? null : ModuleLine.Of(status);
+            return before.Availability.Kind == AvailabilityKind.Building ? null : ModuleLine.Of(status);
         }
 
         var isSame = before.State == status.State && before.Reason == status.Reason && before.ReloadProblem == status.ReloadProblem
@@ -37,7 +37,7 @@ internal sealed class ModuleChangeReporter
         var isOtherCode = before.State == ModuleState.Running && status.State == ModuleState.Running && status.ReloadProblem.Length == 0;
 
         // The command that has caused the reload prints the whole note.
-        var source = status.Situation is { Source.IsPackage: true, SourceNote.Length: > 0 } ? $"from the package {status.Version}" : "";
+        var source = status.Availability is { Source.IsPackage: true, SourceNote.Length: > 0 } ? $"from the package {status.Version}" : "";
         return isOtherCode ? ModuleLine.Of(status) with { State = "reloaded", Reason = source } : ModuleLine.Of(status);
     }
 }

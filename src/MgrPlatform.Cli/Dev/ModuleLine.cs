@@ -13,14 +13,14 @@ internal sealed record ModuleLine(string Name, string Kind, string State, string
         var line = new ModuleLine(status.Name, status.Kind, Word(status.State), "", SeverityOf(status.State));
         return status switch
         {
-            { Situation.Condition: ModuleCondition.Building } => line with { State = "building", Severity = ModuleSeverity.Busy },
+            { Availability.Kind: AvailabilityKind.Building } => line with { State = "building", Severity = ModuleSeverity.Busy },
             { ReloadProblem.Length: > 0 } => line with
             {
                 State = "not reloaded",
                 Reason = $"{WithoutLoggedErrors(status.ReloadProblem).TrimEnd('.')}; the old code is still running",
                 Severity = ModuleSeverity.Bad,
             },
-            _ when line.Severity == ModuleSeverity.Good => line with { Reason = status.Situation.SourceNote },
+            _ when line.Severity == ModuleSeverity.Good => line with { Reason = status.Availability.SourceNote },
             _ when line.Severity == ModuleSeverity.Busy => line,
             _ => line with { Reason = WithoutLoggedErrors(status.Reason) },
         };

@@ -20,21 +20,21 @@ internal sealed class CommandExplainer(HostEnvironment env, ModuleDirectory modu
     private static bool IsNamed(string module, string word) => module.Replace('-', '_') == word.Replace('-', '_');
 
     /// <summary>Whether its files may declare commands that are not in the table.</summary>
-    private static bool HasUnknownCommands(ModuleAgent agent) => agent.Situation.Condition switch
+    private static bool HasUnknownCommands(ModuleAgent agent) => agent.Availability.Kind switch
     {
-        ModuleCondition.Running or ModuleCondition.Migrating => agent.Source.Hidden.Any(static hidden => hidden.IsEdited),
+        AvailabilityKind.Running or AvailabilityKind.Migrating => agent.Source.Hidden.Any(static hidden => hidden.IsEdited),
 
         // Ceph's disabled modules are left out, because many of them lack a library.
-        ModuleCondition.Disabled => agent is { Plugin.IsPartOfCeph: false, Declarations.Commands.IsEmpty: true }
+        AvailabilityKind.Disabled => agent is { Plugin.IsPartOfCeph: false, Declarations.Commands.IsEmpty: true }
             && (agent.KnownProblem.Length > 0 || agent.Description?.Declarations == ModuleDeclarations.None),
-        ModuleCondition.Building or ModuleCondition.Outdated => true,
+        AvailabilityKind.Building or AvailabilityKind.Outdated => true,
         _ => agent.Declarations.Commands.IsEmpty || agent.Description?.Stamp != agent.Plugin?.Stamp,
     };
 
     private static IEnumerable<string> LinesOf(ModuleAgent agent)
     {
-        var situation = agent.Situation;
-        return new[] { situation.Explanation, situation.SourceNote }.Where(static line => line.Length > 0);
+        var availability = agent.Availability;
+        return new[] { availability.Explanation, availability.SourceNote }.Where(static line => line.Length > 0);
     }
 
     private CommandResult Explain(CommandRequest request)
@@ -51,10 +51,10 @@ internal sealed class CommandExplainer(HostEnvironment env, ModuleDirectory modu
     {
         if (modules.Find(module) is not { } agent)
         {
-            return [env.Options.Hints.Adapt(ModuleSituation.ExplainMissing(module))];
+            return [env.Options.Hints.Adapt(Availability.ExplainMissing(module))];
         }
 
-        if (agent.Situation.Condition != ModuleCondition.Running)
+        if (agent.Availability.Kind != AvailabilityKind.Running)
         {
             return LinesOf(agent);
         }

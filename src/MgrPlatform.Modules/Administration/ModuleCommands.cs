@@ -50,8 +50,8 @@ internal sealed class ModuleCommands(
     /// <summary>What the table has no row or column for.</summary>
     private string ListNotes(List<ModuleStatus> statuses)
     {
-        var missing = commands.Missing.Where(name => modules.Find(name) is null).Select(ModuleSituation.ExplainMissing);
-        var hidden = statuses.Select(static status => status.Situation.SourceNote).Where(static note => note.Length > 0);
+        var missing = commands.Missing.Where(name => modules.Find(name) is null).Select(Availability.ExplainMissing);
+        var hidden = statuses.Select(static status => status.Availability.SourceNote).Where(static note => note.Length > 0);
         return string.Join('\n', missing.Concat(hidden).Select(static note => $"note: {note}"));
     }
 
@@ -177,13 +177,13 @@ internal sealed class ModuleCommands(
         ["engine"] = status.Engine,
         ["group"] = status.IsShared ? SharedGroup.Name : null,
         ["folder"] = status.Folder,
-        ["source"] = status.Situation.Source.IsPackage ? "package" : "directory",
-        ["hides"] = List([.. status.Situation.Source.Hidden.Select(static hidden => hidden.Path)]),
-        ["source_note"] = status.Situation.SourceNote,
+        ["source"] = status.Availability.Source.IsPackage ? "package" : "directory",
+        ["hides"] = List([.. status.Availability.Source.Hidden.Select(static hidden => hidden.Path)]),
+        ["source_note"] = status.Availability.SourceNote,
         ["unrestricted"] = status.IsCephPlugin,
         ["state"] = Word(status.State),
-        ["condition"] = status.Situation.ConditionName,
-        ["explanation"] = status.Situation.Explanation,
+        ["condition"] = status.Availability.KindName,
+        ["explanation"] = status.Availability.Explanation,
         ["enabled"] = env.Backend.EnabledModules.Contains(status.Name),
         ["mode"] = modes.IsObserved(status.Name) ? ModuleModes.Observe : ModuleModes.Act,
         ["reason"] = status.Reason,
@@ -236,7 +236,7 @@ internal sealed class ModuleCommands(
     {
         var text = status switch
         {
-            { Situation.Condition: ModuleCondition.Building or ModuleCondition.Migrating } => status.Situation.ConditionName,
+            { Availability.Kind: AvailabilityKind.Building or AvailabilityKind.Migrating } => status.Availability.KindName,
             { BlockedBy.Length: > 0 } => $"blocked: {status.BlockedBy}",
             { ReloadProblem.Length: > 0 } => $"not reloaded: {status.ReloadProblem}",
             { State: ModuleState.Disabled, Reason.Length: > 0 } => $"would not run: {status.Reason}",
@@ -275,13 +275,13 @@ internal sealed class ModuleCommands(
         var started = env.Clock();
         var problem = await plugins.ReloadAsync(module, cancellationToken);
         var agent = modules.Find(module);
-        var note = agent?.Situation.SourceNote is { Length: > 0 } hidden ? $"note: {hidden}" : "";
+        var note = agent?.Availability.SourceNote is { Length: > 0 } hidden ? $"note: {hidden}" : "";
         if (problem is not null)
         {
             var answering = agent switch
             {
                 { Current: not null } => "; the old code still runs",
-                { Situation.Condition: ModuleCondition.Disabled } => $"; enable it with 'ceph mgr module enable {module}'",
+                { Availability.Kind: AvailabilityKind.Disabled } => $"; enable it with 'ceph mgr module enable {module}'",
                 _ => "",
             };
             return CommandResult.Failure(Errno.Invalid, $"module '{module}' was not reloaded: {problem}{answering}\n{note}".TrimEnd());

@@ -56,10 +56,10 @@ internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner san
         }
 
         yield return ("Folder:", status.Folder);
-        yield return ("Hides:", string.Join(", ", status.Situation.Source.Hidden.Select(static hidden => hidden.Path)));
-        yield return ("Note:", status.Situation.SourceNote);
+        yield return ("Hides:", string.Join(", ", status.Availability.Source.Hidden.Select(static hidden => hidden.Path)));
+        yield return ("Note:", status.Availability.SourceNote);
         yield return ("State:", $"{status.State.ToString().ToLowerInvariant()} since {Time(status.Since)}");
-        yield return ("Condition:", status.Situation.Explanation);
+        yield return ("Condition:", status.Availability.Explanation);
         yield return ("Mode:", modes.IsObserved(status.Name) ? "observe (changes are recorded and not sent)" : "act");
         yield return ("Reason:", status.Reason);
         yield return ("Blocked:", status.BlockedBy);

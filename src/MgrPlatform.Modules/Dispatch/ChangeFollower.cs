@@ -49,7 +49,7 @@ internal sealed class ChangeFollower(HostEnvironment env, ModuleDirectory module
                 _tried[module] = (change.Id, env.Clock());
                 _ = changes.FinishAsync(module, found => found.Id == change.Id);
             }
-            else if (agent is { Standing.IsLoading: false, Current: { IsOpen: true } run } && change.IsFor(run.Plugin))
+            else if (agent is { Snapshot.IsLoading: false, Current: { IsOpen: true } run } && change.IsFor(run.Plugin))
             {
                 _tried[module] = (change.Id, env.Clock());
                 agent.Post(new ModuleInput.Reload());

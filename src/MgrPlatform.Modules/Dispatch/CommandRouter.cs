@@ -76,7 +76,7 @@ internal sealed class CommandRouter(
     private string MissingModule(string command) =>
         $"{CephPhrases.NoHandler(command)}: no module on mgr.{env.Backend.Identity.ManagerId} has the command '{command}'. "
             + $"Enabled but missing: {string.Join(", ", commands.Missing)}. "
-            + (commands.Missing is [var only] ? $"The {ModuleSituation.ExplainMissing(only)}" : "See 'ceph health detail' for the remedy");
+            + (commands.Missing is [var only] ? $"The {Availability.ExplainMissing(only)}" : "See 'ceph health detail' for the remedy");
 
     private async Task<CommandResult> ExecuteBuiltInAsync(CommandEntry entry, CommandRequest request, CancellationToken cancellationToken)
     {

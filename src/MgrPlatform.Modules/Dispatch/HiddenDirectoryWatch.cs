@@ -40,7 +40,7 @@ internal sealed class HiddenDirectoryWatch(HostEnvironment env)
             .Select(hidden => new HiddenDirectory(hidden.Folder, hidden.IsPartOfCeph, _known[hidden.Folder].EditedAt is not null));
         var source = new CodeSource(isPackage, [.. directories]);
         agent.Source = source;
-        foreach (var edited in source.Hidden.Where(hidden => _justEdited.Contains(hidden.Path) && agent.Standing.Role == ModuleRole.Active))
+        foreach (var edited in source.Hidden.Where(hidden => _justEdited.Contains(hidden.Path) && agent.Snapshot.Role == ModuleRole.Active))
         {
             agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, $"not reloaded: {source.Explain(loaded, edited)}");
         }

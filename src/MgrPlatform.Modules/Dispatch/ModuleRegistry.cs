@@ -121,25 +121,25 @@ internal sealed partial class ModuleRegistry(
     /// <summary>The input that moves a module towards the state that it should have; null if it needs none.</summary>
     private ModuleInput? NextInputFor(ModuleAgent agent)
     {
-        var standing = agent.Standing;
+        var snapshot = agent.Snapshot;
         if (!IsWanted(agent))
         {
             // A missing file is not an operator's decision, and 'disable' would make the module undo its changes.
             var isMissing = env.Backend.EnabledModules.Contains(agent.Name) && !Scanner.WasRemoved(agent.Name);
-            if (isMissing && standing.Role != ModuleRole.None)
+            if (isMissing && snapshot.Role != ModuleRole.None)
             {
                 return new ModuleInput.Unload("its files are missing");
             }
 
-            return standing.State is ModuleState.Disabled or ModuleState.Draining ? null : new ModuleInput.Disabled();
+            return snapshot.State is ModuleState.Disabled or ModuleState.Draining ? null : new ModuleInput.Disabled();
         }
 
         var role = IsStandby ? StandbyRoleOf(agent) : ModuleRole.Active;
         return role switch
         {
-            _ when role == standing.Role => null,
+            _ when role == snapshot.Role => null,
             ModuleRole.Active => new ModuleInput.Enabled(),
-            _ when standing.Role != ModuleRole.None => ModuleInput.Unload.OtherStandbyMode,
+            _ when snapshot.Role != ModuleRole.None => ModuleInput.Unload.OtherStandbyMode,
             ModuleRole.Warm => new ModuleInput.Warmed(),
             _ => new ModuleInput.StandbyServed(),
         };
@@ -148,7 +148,7 @@ internal sealed partial class ModuleRegistry(
     private ModuleRole StandbyRoleOf(ModuleAgent agent)
     {
         // A manifest that cannot be read changes nothing.
-        var role = agent.Plugin is { Problem: null } plugin ? ModuleAgent.StandbyRoleOf(plugin) : agent.Standing.Role;
+        var role = agent.Plugin is { Problem: null } plugin ? ModuleAgent.StandbyRoleOf(plugin) : agent.Snapshot.Role;
 
         // Operators disable this behind a load balancer, where only the active manager should respond.
         var isOff = role == ModuleRole.ServesStandby && env.Backend.FindCephOption("mgr_standby_modules")?.ToString() == "false";

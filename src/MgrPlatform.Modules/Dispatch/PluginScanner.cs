@@ -178,7 +178,7 @@ internal sealed partial class PluginScanner(
             return;
         }
 
-        var hasFailed = agent.Standing is { ReloadProblem.Length: > 0 }
+        var hasFailed = agent.Snapshot is { ReloadProblem.Length: > 0 }
             or { State: ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported };
         var decision = _libraries[plugin.Name].Observe(plugin.Libraries, isLoaded: !hasFailed, env.Clock());
         if (decision == LibraryWatch.Decision.GiveUp)

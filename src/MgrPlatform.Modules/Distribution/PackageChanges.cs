@@ -282,7 +282,7 @@ internal sealed partial class PackageChanges(
         var isCaller = client.Entity == $"mgr.{env.Backend.Identity.ManagerId}.{module}";
         var state = await StateAsync(module, isEnabled, isCaller, cancellationToken);
         var data = StoreChange.Of(env.Backend.Store, plugin);
-        var sourceNote = modules.Find(module)?.Situation.SourceNote is { Length: > 0 } note ? $"note: {note}" : "";
+        var sourceNote = modules.Find(module)?.Availability.SourceNote is { Length: > 0 } note ? $"note: {note}" : "";
         var migration = data.Record.Value?.MigratingFrom is not null && !env.Backend.EnabledModules.Contains(module)
             ? "warning: the migration of the stored data is unfinished, and runs again when the module is enabled"
             : "";

@@ -71,7 +71,7 @@ internal sealed partial class StandbyYield(
     private string? FindTrouble(string module)
     {
         var agent = modules.Find(module);
-        var obstacle = agent?.Standing.BlockedBy;
+        var obstacle = agent?.Snapshot.BlockedBy;
         var lacksCode = agent?.Plugin is null || obstacle is not null;
         var problem = obstacle is { IsDisk: true } ? obstacle.Text : lacksCode ? mirror.State.Problems.GetValueOrDefault(module) : null;
         return problem is null ? null : $"it cannot run the module '{module}': {problem}";

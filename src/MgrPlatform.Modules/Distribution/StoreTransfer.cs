@@ -61,7 +61,7 @@ internal sealed class StoreTransfer(
             await planner.ImportAsync(module, new PackageExtras(Data: uploaded, SkipsCopy: skipsCopy), cancellationToken);
 
             // A module that failed on its old data starts at once, and one that runs is stopped.
-            if (modules.Find(module) is { Standing.Role: ModuleRole.Active } agent)
+            if (modules.Find(module) is { Snapshot.Role: ModuleRole.Active } agent)
             {
                 agent.Post(new ModuleInput.Reload());
             }

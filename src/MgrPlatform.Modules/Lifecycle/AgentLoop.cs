@@ -17,7 +17,7 @@ internal sealed partial class AgentLoop
     private readonly HostEnvironment _env;
     private readonly ModuleMachine _machine;
     private readonly PendingReplies _replies = new();
-    private volatile ModuleStanding _standing;
+    private volatile MachineSnapshot _snapshot;
     private volatile CallRoute _route = new(null, "it has not been started yet");
     private volatile ModuleRun? _held;
     private volatile bool _isStandby;
@@ -34,10 +34,10 @@ internal sealed partial class AgentLoop
         _env = shared.Env;
         _machine = new ModuleMachine(_env.Options.Restarts);
         _since = _env.Time.GetUtcNow();
-        _standing = new ModuleStanding(_machine, _since, failedReloads: 0);
+        _snapshot = new MachineSnapshot(_machine, _since, failedReloads: 0);
     }
 
-    public ModuleStanding Standing => _standing;
+    public MachineSnapshot Snapshot => _snapshot;
 
     public CallRoute Route => _route;
 
@@ -166,7 +166,7 @@ internal sealed partial class AgentLoop
 
     private void PublishState()
     {
-        var former = _standing;
+        var former = _snapshot;
         if (_machine.State != former.State)
         {
             _since = _env.Time.GetUtcNow();
@@ -186,8 +186,8 @@ internal sealed partial class AgentLoop
             _agent.Account.SetLastError("", default);
         }
 
-        _standing = new ModuleStanding(_machine, _since, _failedReloads) { IsBuilding = _buildingRun is not null };
-        if (!_standing.LooksLike(former))
+        _snapshot = new MachineSnapshot(_machine, _since, _failedReloads) { IsBuilding = _buildingRun is not null };
+        if (!_snapshot.LooksLike(former))
         {
             _shared.Features.ModuleChanged?.Invoke(_agent);
         }
@@ -263,7 +263,7 @@ internal sealed partial class AgentLoop
     /// <summary>A person who saves a file gets the error each time. An automatic retry does not repeat it.</summary>
     private void ReportFailedReload(string reason)
     {
-        if (!_isRetrying || _machine.ReloadProblem != _standing.ReloadProblem)
+        if (!_isRetrying || _machine.ReloadProblem != _snapshot.ReloadProblem)
         {
             _failedReloads++;
             _agent.Account.SetLastError(NotReloaded + reason, _env.Time.GetUtcNow());

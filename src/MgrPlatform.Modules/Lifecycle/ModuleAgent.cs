@@ -68,14 +68,14 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public CodeSource Source { get; set; } = CodeSource.Directory;
 
-    public ModuleSituation Situation => SituationAt(Standing);
+    public Availability Availability => SituationAt(Snapshot);
 
     /// <summary>The version of the loaded code, or else of the code on disk.</summary>
     public string Version => (Loaded?.Plugin ?? Plugin)?.Version ?? "";
 
-    public ModuleStanding Standing => _loop.Standing;
+    public MachineSnapshot Snapshot => _loop.Snapshot;
 
-    public ModuleState State => Standing.State;
+    public ModuleState State => Snapshot.State;
 
     /// <summary>The run that handles commands, or null.</summary>
     public ModuleRun? Current => _loop.Route.Run;
@@ -97,13 +97,13 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         && (MayTakeLong || State is not (ModuleState.Discovered or ModuleState.Starting or ModuleState.Draining or ModuleState.Warm));
 
     /// <summary>Its next run is to be started by hand, or is another attempt of a blocked or failed module.</summary>
-    public bool MayTakeLong => Standing is { IsAttaching: true } or { IsDoubted: true };
+    public bool MayTakeLong => Snapshot is { IsAttaching: true } or { IsDoubted: true };
 
     /// <inheritdoc cref="ModuleMachine.IsAttaching"/>
-    public bool IsAttaching => Standing.IsAttaching;
+    public bool IsAttaching => Snapshot.IsAttaching;
 
     /// <inheritdoc cref="ModuleMachine.AttachLine"/>
-    public string? AttachLine => Standing.AttachLine;
+    public string? AttachLine => Snapshot.AttachLine;
 
     /// <summary>A restore or an import has not finished.</summary>
     public bool AwaitsData => PendingChange.Find(_env.Backend.Store, Name) is { Data: not null };
@@ -170,8 +170,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public ModuleStatus Status()
     {
-        var standing = Standing;
-        var (state, reason) = standing.ReportedFailure is { } failure ? (ModuleState.Failed, failure) : (standing.State, standing.Reason);
+        var snapshot = Snapshot;
+        var (state, reason) = snapshot.ReportedFailure is { } failure ? (ModuleState.Failed, failure) : (snapshot.State, snapshot.Reason);
         if (state is ModuleState.Starting or ModuleState.Running && Current is not { IsOpen: true } && HasStalledWrite)
         {
             reason = "it starts to work when the monitors have confirmed the last write of its previous run";
@@ -188,8 +188,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             plugin?.IsCephPlugin ?? false,
             state,
             AdaptHints(state == ModuleState.Disabled && reason.Length == 0 ? KnownProblem : reason),
-            AdaptHints(standing.ReloadProblem),
-            standing.Since,
+            AdaptHints(snapshot.ReloadProblem),
+            snapshot.Since,
             run?.Runner.ProcessId,
             Account.CpuPercent,
             Account.CpuTime,
@@ -203,9 +203,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             Account.Latency.Quantile(0.5),
             Account.Latency.Quantile(0.99),
             run?.Waiting ?? 0,
-            standing.Restarts,
-            standing.RestartReason,
-            standing.LastRun,
+            snapshot.Restarts,
+            snapshot.RestartReason,
+            snapshot.LastRun,
             run?.Number,
             AdaptHints(error),
             time,
@@ -216,9 +216,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             run?.Declarations.NotifyTypes ?? [])
         {
             Engine = run?.Runner.Engine ?? "", IsShared = run?.Runner.IsShared ?? false, 
-            DataBytes = Account.DataBytes, Declarations = Declarations, FailedReloads = standing.FailedReloads,
-            BlockedBy = standing.BlockedBy?.Text ?? "",
-            Situation = SituationAt(standing),
+            DataBytes = Account.DataBytes, Declarations = Declarations, FailedReloads = snapshot.FailedReloads,
+            BlockedBy = snapshot.BlockedBy?.Text ?? "",
+            Availability = SituationAt(snapshot),
         };
     }
 
@@ -249,8 +249,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         }
     }
 
-    private ModuleSituation SituationAt(ModuleStanding standing) =>
-        ModuleSituation.Of(this, standing, _env.Backend.EnabledModules.Contains(Name), _loop.Route.Reason);
+    private Availability SituationAt(MachineSnapshot snapshot) =>
+        Availability.Of(this, snapshot, _env.Backend.EnabledModules.Contains(Name), _loop.Route.Reason);
 
     private Plugin ApplyRecords(Plugin found) =>
         KeptLevel.Apply(ManifestRecord.RefuseIfMissing(found, Loaded?.Plugin, _env.Backend.Store), Loaded, _env.Backend.Store);

@@ -140,7 +140,7 @@ internal sealed class ModuleClients(HostEnvironment env, ModuleDirectory modules
             var others = _clients.RemoveRange(left);
 
             // A host that has begun to stop can still finish a reload, whose new run needs the fence now.
-            var mayRunAgain = modules.Find(module) is { Standing.Role: not ModuleRole.None };
+            var mayRunAgain = modules.Find(module) is { Snapshot.Role: not ModuleRole.None };
             var fencedSince = mayRunAgain ? TimeSpan.MinValue : _knownToMonitorsBefore;
 
             // Runs in one process can share a client.

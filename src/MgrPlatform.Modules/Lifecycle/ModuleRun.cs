@@ -16,8 +16,8 @@ using MgrPlatform.PluginSdk;
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>
-/// One run that has declared itself: sends it commands within its limits, sees which of them are stuck, and lets it drain.
-/// Safe from any thread.
+/// One loaded instance of a module's code. This class sends it commands within its limits, tracks the commands in progress, and waits
+/// for them when the run is replaced. Any thread may use it.
 /// </summary>
 #pragma warning disable CA1001 // The semaphore is never disposed:
 // a caller that is queued when the run ends must still get its turn and receive the error.
@@ -27,11 +27,15 @@ internal sealed class ModuleRun
     // The protocol requires a number. This one exceeds the range of any runner's timer.
     private const int NoDeadline = int.MaxValue;
 
-    // A call that holds the interpreter, such as a large JSON text, is no endless loop yet while a command has no deadline.
+    // One long call, such as parsing a large JSON text, can keep a Python or JavaScript module from responding to pings. A module
+    // therefore gets more time while it runs a command that has no deadline.
     private const int BusyTimeoutFactor = 4;
 
-    // Pings are most of what an idle module costs.
+    // An idle module is pinged less often, because the pings cause most of its CPU usage.
     private const int IdlePingFactor = 3;
+
+    // A command that is past its deadline gets the same time again, up to this limit, before its module is killed.
+    private const int MaxGraceSeconds = 60;
 
     private readonly Plugin _plugin;
     private readonly Func<PluginLimits> _limits;
@@ -40,18 +44,16 @@ internal sealed class ModuleRun
     private readonly ModuleLog _log;
     private readonly TimeProvider _time;
     private readonly StackLog _stackLog;
+    private readonly RunnerPings _pings;
     private readonly SemaphoreSlim _permits;
     private readonly ConcurrentDictionary<long, CommandInFlight> _inFlight = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private long _lastCommand;
-    private int _inside;
+    private int _enteredCalls;
     private int _waiting;
-    private (Task Response, long SentAt)? _ping;
-    private long _hostStalledAt = long.MinValue;
     private long _profiledAt = long.MinValue;
-    private bool _stacksDumped;
 
     public ModuleRun(
         int number,
@@ -71,6 +73,7 @@ internal sealed class ModuleRun
         _log = log;
         _time = time;
         _stackLog = new StackLog(runner, log, time);
+        _pings = new RunnerPings(runner, time, LogStacks);
         Failures = new HandlerFailures(account, log, time);
         Declarations = declarations;
         Options = new OptionTable(plugin.Name, declarations.Options);
@@ -85,16 +88,16 @@ internal sealed class ModuleRun
     /// <summary>The current limits. An operator may change them while the module runs.</summary>
     public PluginLimits Limits => IsDebugged ? _limits() with { CommandDeadline = Timeout.InfiniteTimeSpan } : _limits();
 
-    /// <summary>Started manually.</summary>
+    /// <summary>Whether a developer started the runner by hand, with <c>module attach</c>.</summary>
     public bool IsAttached { get; init; }
 
-    /// <summary>Started manually or with <c>--debug</c>, so it may be paused in a debugger indefinitely.</summary>
+    /// <summary>Whether the run is attached or has <c>--debug</c>, so that a debugger may pause it indefinitely.</summary>
     public bool IsDebugged { get; init; }
 
     /// <summary>Called with the location and traceback of an exception that no caller receives.</summary>
     public Action<string, string>? Crashed { get; init; }
 
-    /// <summary>It has no call in progress, and was not computing when it was last measured.</summary>
+    /// <summary>Whether the run has no call in progress, and used no CPU when it was last measured.</summary>
     public bool IsIdle => _inFlight.IsEmpty && _account.BusySince is null;
 
     public IRunner Runner => _runner;
@@ -109,16 +112,16 @@ internal sealed class ModuleRun
 
     public RunPhase Phase => Calls?.Changes.Phase ?? RunPhase.Loading;
 
-    /// <summary>It takes all calls.</summary>
+    /// <summary>Whether the run accepts every kind of call, which it does not while it loads or stops.</summary>
     public bool IsOpen => Phase is RunPhase.Starting or RunPhase.Serving;
 
-    /// <summary>Completes when its drain begins, for work that must then stop.</summary>
+    /// <summary>Completes when the run stops accepting calls. Background work must then end.</summary>
     public Task Closed => _closing.Task;
 
-    /// <summary>Completes when it is closed, and its last call has finished.</summary>
+    /// <summary>Completes when the run is closed and its last call has finished.</summary>
     public Task Drained => _drained.Task;
 
-    /// <summary>Why it was shut down with commands still in progress, for their errors.</summary>
+    /// <summary>Why the run was shut down while commands were in progress. Their error messages include it.</summary>
     public string? Interruption { get; set; }
 
     public ModuleCalls? Calls { get; init; }
@@ -126,7 +129,7 @@ internal sealed class ModuleRun
     /// <summary>The stored options of all modules, as they were when it was loaded.</summary>
     public IReadOnlyDictionary<string, string>? OptionsAtLoad { get; init; }
 
-    /// <summary>Commands that wait for their turn.</summary>
+    /// <summary>The number of commands that are queued because the run is at its concurrency limit.</summary>
     public int Waiting => Volatile.Read(ref _waiting);
 
     public int InFlight => _inFlight.Count;
@@ -135,7 +138,7 @@ internal sealed class ModuleRun
     public IEnumerable<(string Name, TimeSpan Age)> CallsInProgress =>
         _inFlight.Values.OrderBy(static call => call.Started).Select(call => (call.Prefix, _time.GetElapsedTime(call.Started)));
 
-    /// <summary>It is cancelled when a call that starts now has passed its deadline.</summary>
+    /// <summary>Returns a token source that is cancelled when a call that starts now passes its deadline.</summary>
     public CancellationTokenSource StartDeadline() => new(Limits.CommandDeadline, _time);
 
     /// <summary>Logs the stacks of a run that seems to hang. Does not wait for them.</summary>
@@ -150,12 +153,12 @@ internal sealed class ModuleRun
     {
         lock (_gate)
         {
-            if (Closed.IsCompleted && !(joinsDrain && _inside > 0))
+            if (Closed.IsCompleted && !(joinsDrain && _enteredCalls > 0))
             {
                 return false;
             }
 
-            _inside++;
+            _enteredCalls++;
             return true;
         }
     }
@@ -164,7 +167,7 @@ internal sealed class ModuleRun
     {
         lock (_gate)
         {
-            if (--_inside == 0 && Closed.IsCompleted)
+            if (--_enteredCalls == 0 && Closed.IsCompleted)
             {
                 _drained.TrySetResult();
             }
@@ -178,7 +181,7 @@ internal sealed class ModuleRun
         lock (_gate)
         {
             _closing.TrySetResult();
-            if (_inside == 0)
+            if (_enteredCalls == 0)
             {
                 _drained.TrySetResult();
             }
@@ -188,7 +191,7 @@ internal sealed class ModuleRun
         return _drained.Task.IsCompleted || _runner.Ended.IsCompleted;
     }
 
-    /// <summary>Sends a command, in its turn. The caller has called <see cref="TryEnter"/>.</summary>
+    /// <summary>Sends a command, after any that are queued. The caller has called <see cref="TryEnter"/>.</summary>
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, long session, CancellationToken cancellationToken)
     {
         var call = new QueuedCall("command", request.Prefix, writer => CommandMessages.Write(writer, request, session));
@@ -201,7 +204,7 @@ internal sealed class ModuleRun
             : result with { Status = ControlCharacters.ReplaceKeepingLines(_log.Mask(result.Status)) };
     }
 
-    /// <summary>Sends a command or an HTTP request, in its turn. The caller has called <see cref="TryEnter"/>.</summary>
+    /// <summary>Sends a command or an HTTP request, after any that are queued. The caller has called <see cref="TryEnter"/>.</summary>
     public async Task<CallOutcome> CallAsync(QueuedCall request, CancellationToken cancellationToken)
     {
         var limit = Limits.CommandDeadline;
@@ -249,8 +252,8 @@ internal sealed class ModuleRun
     }
 
     /// <summary>
-    /// Why this run must be killed: a command is far past its deadline, or the module is unresponsive. A command without a deadline may run
-    /// for hours while the module answers pings. Called periodically by one loop.
+    /// Returns why this run must be killed, or null: a command is far past its deadline, or the module does not respond to pings. A command
+    /// without a deadline may run for hours while the module responds. One loop calls this periodically.
     /// </summary>
     public string? FindFault(ModuleHostOptions options)
     {
@@ -263,68 +266,40 @@ internal sealed class ModuleRun
         if (_runner.Sampler?.Slowdown is not null)
         {
             _profiledAt = _time.GetTimestamp();
+            _pings.RestartWait();
         }
 
-        var stuck = _inFlight.Values.OrderBy(command => command.Started).FirstOrDefault();
-        if (stuck is not null)
+        var oldest = _inFlight.Values.MinBy(static command => command.Started);
+        if (oldest is null)
         {
-            var limits = Limits;
-            if (!limits.HasDeadline)
-            {
-                return FindSilence(options.PingInterval, options.PingTimeout * BusyTimeoutFactor);
-            }
-
-            var deadline = limits.CommandDeadline;
-            var elapsed = _time.GetElapsedTime(stuck.Started);
-            var grace = TimeSpan.FromSeconds(Math.Max(options.StuckGrace.TotalSeconds, Math.Min(deadline.TotalSeconds, 60)));
-            if (_time.GetElapsedTime(Math.Max(stuck.Started, _profiledAt)) > deadline + grace)
-            {
-                return $"command '{stuck.Prefix}' was still running after {elapsed.TotalSeconds:0} s "
-                    + $"(deadline {deadline.TotalSeconds:0.#} s)";
-            }
-
-            if (elapsed <= deadline)
-            {
-                return null; // Busy, and allowed to be.
-            }
-
-            LogOverdue(stuck);
+            return _pings.FindSilence(options.PingInterval * (IsIdle ? IdlePingFactor : 1), options.PingTimeout);
         }
 
-        return FindSilence(options.PingInterval * (IsIdle ? IdlePingFactor : 1), options.PingTimeout);
+        var limits = Limits;
+        if (!limits.HasDeadline)
+        {
+            return _pings.FindSilence(options.PingInterval, options.PingTimeout * BusyTimeoutFactor);
+        }
+
+        var deadline = limits.CommandDeadline;
+        var elapsed = _time.GetElapsedTime(oldest.Started);
+        if (elapsed <= deadline)
+        {
+            return null; // Until its deadline, a command may keep the module too busy to respond to pings.
+        }
+
+        var grace = TimeSpan.FromSeconds(Math.Max(options.StuckGrace.TotalSeconds, Math.Min(deadline.TotalSeconds, MaxGraceSeconds)));
+        if (_time.GetElapsedTime(Math.Max(oldest.Started, _profiledAt)) > deadline + grace)
+        {
+            return $"command '{oldest.Prefix}' was still running after {elapsed.TotalSeconds:0} s (deadline {deadline.TotalSeconds:0.#} s)";
+        }
+
+        LogOverdue(oldest);
+        return _pings.FindSilence(options.PingInterval, options.PingTimeout);
     }
 
     /// <summary>The host may not have read the response to a ping, so the wait for it starts again.</summary>
-    public void NoteHostStall() => _hostStalledAt = _time.GetTimestamp();
-
-    private string? FindSilence(TimeSpan interval, TimeSpan timeout)
-    {
-        // An error counts too: an SDK without ping still responds, and a run that has ended needs no ping.
-        if (_ping is not { Response.IsCompleted: false, SentAt: var sent })
-        {
-            // All modules are pinged in the same turn, so that they share the scan of /proc that follows any activity.
-            if (_ping is not { } last || PeriodOf(last.SentAt) != PeriodOf(_time.GetTimestamp()))
-            {
-                _ping = (_runner.Begin("ping", static _ => { }).Reply, _time.GetTimestamp());
-                _stacksDumped = false;
-            }
-
-            return null;
-        }
-
-        var silence = _time.GetElapsedTime(Math.Max(sent, Math.Max(_hostStalledAt, _profiledAt)));
-        if (silence > timeout / 2 && !_stacksDumped)
-        {
-            _stacksDumped = true;
-            LogStacks($"no response to a ping for {silence.TotalSeconds:0} s");
-        }
-
-        return silence > timeout
-            ? $"it has not responded for {silence.TotalSeconds:0} s (possibly an infinite loop or a blocking call)"
-            : null;
-
-        long PeriodOf(long timestamp) => (long)(_time.GetElapsedTime(0, timestamp) / interval);
-    }
+    public void NoteHostStall() => _pings.RestartWait();
 
     /// <summary>The permit is released only when the module replies, however late that is.</summary>
     private async Task<JsonElement> HoldPermitAsync(long id, Task<JsonElement> reply)
@@ -384,10 +359,7 @@ internal sealed class ModuleRun
         }
         catch (RpcException)
         {
-            var reason = Interruption ?? await _runner.Ended.WaitAsync(TimeSpan.FromSeconds(3), _time, CancellationToken.None)
-                .ContinueWith(
-                    ended => ended.IsCompletedSuccessfully ? ModuleText.OneLine(ended.Result) : "it exited",
-                    CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+            var reason = Interruption ?? await ExplainExitAsync();
             Failures.Report(request.Handler, reason);
             return CallOutcome.Failed(
                 Errno.InputOutput,
@@ -395,8 +367,17 @@ internal sealed class ModuleRun
         }
     }
 
+    /// <summary>The connection closes a moment before the exit status of the process is known.</summary>
+    private async Task<string> ExplainExitAsync()
+    {
+        Task wait = _runner.Ended.WaitAsync(TimeSpan.FromSeconds(3), _time, CancellationToken.None);
+        await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _runner.Ended.IsCompletedSuccessfully ? ModuleText.OneLine(await _runner.Ended) : "it exited";
+    }
+
     /// <summary>
-    /// A command past its deadline while there is no room for another: further ones need not wait for their own deadline.
+    /// Returns the oldest command if it is past its deadline and the run is at its concurrency limit. A new command then fails at once,
+    /// because it would only wait in the queue until its own deadline.
     /// </summary>
     private CommandInFlight? OverdueWhileFull()
     {

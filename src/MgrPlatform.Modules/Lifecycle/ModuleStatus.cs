@@ -50,7 +50,7 @@ public sealed record ModuleStatus(
     ImmutableArray<OptionDeclaration> Options,
     ImmutableArray<string> NotifyTypes)
 {
-    public ModuleSituation Situation { get; init; } = ModuleSituation.Normal;
+    public Availability Availability { get; init; } = Availability.Normal;
 
     /// <summary>The engine of the loaded code.</summary>
     public string Engine { get; init; } = "";

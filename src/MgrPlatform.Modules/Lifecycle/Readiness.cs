@@ -25,28 +25,28 @@ internal sealed record Readiness(TimeSpan? ServingFor, string? Problem)
             return new Readiness(null, $"this manager does not have module '{module}'");
         }
 
-        var (standing, run, store) = (agent.Standing, agent.Current, env.Backend.Store);
+        var (snapshot, run, store) = (agent.Snapshot, agent.Current, env.Backend.Store);
         var change = PendingChange.Find(store, module);
         var installed = PackageRecords.Installations.Find(store, module).Value?.Current;
         var isInstalled = run is null || installed is null || installed.Sha256 == Installation.ChecksumOf(run.Plugin.Folder);
-        var isServing = run is not null && run.Number == standing.CurrentRun && isInstalled && change is null;
-        var servingFor = isServing ? env.Clock() - standing.ServingSince : null;
-        var problem = agent.Situation.Explanation switch
+        var isServing = run is not null && run.Number == snapshot.CurrentRun && isInstalled && change is null;
+        var servingFor = isServing ? env.Clock() - snapshot.ServingSince : null;
+        var problem = agent.Availability.Explanation switch
         {
             { Length: > 0 } explanation => explanation,
             _ when !env.Backend.EnabledModules.Contains(module) => $"module '{module}' is being disabled",
             _ when !isInstalled => $"module '{module}' still runs version {run!.Plugin.Version} instead of {installed!.Version}",
             _ when change is not null => $"module '{module}' has not got its new {(change.Data is null ? "options" : "data")} yet",
-            _ when standing.IsLoading => $"module '{module}' is being reloaded",
+            _ when snapshot.IsLoading => $"module '{module}' is being reloaded",
             _ when servingFor is null => $"module '{module}' has loaded, and starts when its previous run has exited",
-            _ when standing.IsDoubted => $"module '{module}' was restarted after a failure, and has not served for long enough yet",
+            _ when snapshot.IsDoubted => $"module '{module}' was restarted after a failure, and has not served for long enough yet",
             _ => null,
         };
-        var isDown = standing.State is ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported;
+        var isDown = snapshot.State is ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported;
         return new Readiness(servingFor, problem)
         {
-            HasFailed = !standing.IsLoading && (isDown || standing.ReloadProblem.Length > 0),
-            IsChangingData = run?.Phase == RunPhase.Migrating || (change?.Data is not null && standing.BlockedBy is null),
+            HasFailed = !snapshot.IsLoading && (isDown || snapshot.ReloadProblem.Length > 0),
+            IsChangingData = run?.Phase == RunPhase.Migrating || (change?.Data is not null && snapshot.BlockedBy is null),
         };
     }
 

@@ -197,7 +197,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
     /// <summary>The module is not retried like a blocked one, because many hosts never get the interpreter.</summary>
     private async Task WaitForRuntimeAsync(int number)
     {
-        while (await DelayAsync(env.Options.Restarts.OutageDelay) && _lastRun == number && agent.Standing.Role != ModuleRole.None)
+        while (await DelayAsync(env.Options.Restarts.OutageDelay) && _lastRun == number && agent.Snapshot.Role != ModuleRole.None)
         {
             if (agent.Plugin is { } plugin && agent.Describer.FindObstacle(plugin) is null)
             {

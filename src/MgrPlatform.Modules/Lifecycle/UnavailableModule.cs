@@ -14,13 +14,13 @@ internal static class UnavailableModule
         _ => Errno.TryAgain,
     };
 
-    public static string Describe(ModuleAgent agent) => agent.Situation switch
+    public static string Describe(ModuleAgent agent) => agent.Availability switch
     {
         // The call was held during a reload, and has timed out.
-        { Condition: ModuleCondition.Running or ModuleCondition.Outdated } =>
+        { Kind: AvailabilityKind.Running or AvailabilityKind.Outdated } =>
             $"module '{agent.Name}' is waiting for its previous run to exit and be fenced; try again later",
-        { SourceNote.Length: > 0 } situation => $"{situation.Explanation}; {situation.SourceNote}",
-        var situation => situation.Explanation,
+        { SourceNote.Length: > 0 } availability => $"{availability.Explanation}; {availability.SourceNote}",
+        var availability => availability.Explanation,
     };
 
     /// <summary>The same message as in ceph-mgr.</summary>

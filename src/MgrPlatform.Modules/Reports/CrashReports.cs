@@ -18,13 +18,16 @@ internal sealed class CrashReports(
     private const int MaxLines = 50;
     private const int MaxLineLength = 300;
 
-    // Each is a key of the monitors for a year: a module that throws at every notification must not fill them.
-    private static readonly TimeSpan Silence = TimeSpan.FromHours(1);
+    // The crash module keeps each report in the monitors' store for a year. A module that throws at every notification must not fill
+    // that store, so the same place in a module is reported at most once in this interval.
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromHours(1);
 
     private readonly ConcurrentQueue<byte[]> _waiting = new();
     private readonly ConcurrentDictionary<(string Module, string Caller), DateTimeOffset> _reported = new();
 
     public Task Posting { get; private set; } = Task.CompletedTask;
+
+    private bool IsCrashModuleRunning => commands.Table.Find(Command) is { } entry && modules.Find(entry.Owner)?.Current is not null;
 
     public void Register(FeatureRegistry registry)
     {
@@ -33,34 +36,41 @@ internal sealed class CrashReports(
         registry.BeforeDrain.Add(() => Posting);
     }
 
-    /// <summary>From any thread.</summary>
+    /// <summary>Queues a report, unless it repeats a recent one. Any thread may call this.</summary>
     private void Add(string module, string caller, string traceback)
     {
-        // A failed module is retried for as long as it is enabled, and its failure has been reported.
-        if (modules.Find(module)?.Standing.ReportedFailure is not null && _reported.ContainsKey((module, caller)))
+        // A failed module is retried for as long as it is enabled. Those retries would repeat its report every hour, forever.
+        if (modules.Find(module)?.Snapshot.ReportedFailure is not null && _reported.ContainsKey((module, caller)))
         {
             return;
         }
 
         var now = env.Time.GetUtcNow();
-        if (_waiting.Count >= MaxWaiting || now - _reported.GetValueOrDefault((module, caller)) < Silence)
+        if (_waiting.Count >= MaxWaiting || now - _reported.GetValueOrDefault((module, caller)) < RepeatInterval)
         {
             return;
         }
 
         _reported[(module, caller)] = now;
+        _waiting.Enqueue(Encoding.UTF8.GetBytes(Describe(module, caller, traceback, now).ToJsonString()));
+        signals.KeepPolling();
+    }
+
+    /// <summary>Builds a report in the format of <c>ceph crash post</c>.</summary>
+    private JsonObject Describe(string module, string caller, string traceback, DateTimeOffset now)
+    {
         var stamp = now.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture);
         var lines = ControlCharacters.ReplaceKeepingLines(traceback).TrimEnd().Split('\n')
             .Select(static line => line[..Math.Min(line.Length, MaxLineLength)]).ToList();
 
-        // Python names the exception last, the others first.
+        // A Python traceback names the exception in its last line. .NET and JavaScript name it in the first.
         var isPython = lines[0].StartsWith("Traceback", StringComparison.Ordinal);
         var backtrace = isPython ? lines.Skip(1).TakeLast(MaxLines) : lines.Take(MaxLines);
 
         // The crash module of 16.2 ignores mgr_module, and would report that the manager has crashed.
         var identity = env.Backend.Identity;
         var entity = identity.Release == "pacific" ? $"mgr.{identity.ManagerId} module {module}" : $"mgr.{identity.ManagerId}";
-        var report = new JsonObject
+        return new JsonObject
         {
             ["crash_id"] = $"{stamp}_{Guid.NewGuid()}",
             ["timestamp"] = stamp,
@@ -73,15 +83,12 @@ internal sealed class CrashReports(
             ["mgr_python_exception"] = lines[isPython ? ^1 : 0].Split(':')[0],
             ["backtrace"] = new JsonArray([.. backtrace.Select(static line => (JsonNode)line)]),
         };
-        _waiting.Enqueue(Encoding.UTF8.GetBytes(report.ToJsonString()));
-        signals.KeepPolling();
     }
 
-    /// <summary>Hands the next one over. Called by the host's loop.</summary>
+    /// <summary>Sends the next report if the crash module runs and has no report in progress. The host's loop calls this.</summary>
     private void Post(CancellationToken cancellationToken)
     {
-        if (Posting.IsCompleted && commands.Table.Find(Command) is { } entry && modules.Find(entry.Owner)?.Current is not null
-            && _waiting.TryDequeue(out var report))
+        if (Posting.IsCompleted && IsCrashModuleRunning && _waiting.TryDequeue(out var report))
         {
             Posting = router.ExecuteForModuleAsync(
                 new CommandRequest(new JsonObject { ["prefix"] = Command }, report, CommandCaller.Local), cancellationToken);

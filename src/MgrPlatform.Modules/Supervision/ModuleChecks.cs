@@ -52,7 +52,7 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
         {
             yield return $"Module '{agent.Name}' has failed dependency: {agent.Declarations.Reason}";
         }
-        else if (agent.Standing is { BlockedBy: { } obstacle, ReportedFailure: null })
+        else if (agent.Snapshot is { BlockedBy: { } obstacle, ReportedFailure: null })
         {
             yield return $"Module '{agent.Name}' cannot start: {obstacle.Text}. It is blocked, and is retried automatically";
         }
@@ -88,7 +88,7 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
                     + $"delete files there or raise mgr/{agent.Name}/data_mib";
         }
 
-        if (agent.Current?.Phase == RunPhase.Migrating && env.Time.GetUtcNow() - agent.Standing.Since > LongMigration)
+        if (agent.Current?.Phase == RunPhase.Migrating && env.Time.GetUtcNow() - agent.Snapshot.Since > LongMigration)
         {
             yield return $"Module '{agent.Name}' has been migrating its stored data for more than {LongMigration.TotalMinutes:0} minutes";
         }

@@ -21,16 +21,16 @@ internal sealed class FaultyModule(ModuleHosts hosts, string host, string name)
     {
         Directory.CreateDirectory(Folder);
         Save(onImport: "assert fixed(), 'the cause'");
-        await UntilAsync(ModuleCondition.Disabled);
+        await UntilAsync(AvailabilityKind.Disabled);
         await CephAsync("mgr module enable NAME --force");
-        await UntilAsync(ModuleCondition.Failed);
+        await UntilAsync(AvailabilityKind.Failed);
     }
 
     public void Fix() => File.WriteAllText(FixedFile, "");
 
     public Task CephAsync(string command) => hosts.MustAsync(host, command.Replace("NAME", name, StringComparison.Ordinal));
 
-    public Task UntilAsync(ModuleCondition condition) => Eventually.SeeAsync(
+    public Task UntilAsync(AvailabilityKind condition) => Eventually.SeeAsync(
         () => hosts.FindAsync(host, name),
         row => string.Equals($"{row?["condition"] ?? "missing"}", $"{condition}", StringComparison.OrdinalIgnoreCase),
         $"{name} is {condition}",
@@ -39,7 +39,7 @@ internal sealed class FaultyModule(ModuleHosts hosts, string host, string name)
     public Task RunAsync(bool hasCommand = true, int storeVersion = 1)
     {
         Save(hasCommand: hasCommand, storeVersion: storeVersion);
-        return UntilAsync(ModuleCondition.Running);
+        return UntilAsync(AvailabilityKind.Running);
     }
 
     public void Save(string onImport = "", string onMigrate = "", string canRun = "True", bool hasCommand = true, int storeVersion = 1)

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.TestKit;
-using static MgrPlatform.Modules.Lifecycle.ModuleCondition;
+using static MgrPlatform.Modules.Lifecycle.AvailabilityKind;
 
 namespace MgrPlatform.Cli.Tests.Conditions;
 
@@ -12,7 +12,7 @@ namespace MgrPlatform.Cli.Tests.Conditions;
 public sealed partial class ModuleConditionTests(ModuleHosts hosts) : IClassFixture<ModuleHosts>
 {
     /// <summary>The condition and the next step that each reply must name.</summary>
-    private static readonly Dictionary<ModuleCondition, string> Replies = new()
+    private static readonly Dictionary<AvailabilityKind, string> Replies = new()
     {
         [Running] = "is running.*\n.*hides the directory .* module remove NAME'",
         [Outdated] = "still runs its old code.*the cause.*fix the cause and run .* module reload NAME'",
@@ -29,10 +29,10 @@ public sealed partial class ModuleConditionTests(ModuleHosts hosts) : IClassFixt
     };
 
     /// <summary>Clients reach neither a standby nor a host that is stopping, and a sidecar builds nothing.</summary>
-    public static TheoryData<string, ModuleCondition> Cases =>
+    public static TheoryData<string, AvailabilityKind> Cases =>
     [
         .. from host in new[] { ModuleHosts.Manager, ModuleHosts.Sidecar }
-        from condition in Enum.GetValues<ModuleCondition>().Except([Warm, Stopping])
+        from condition in Enum.GetValues<AvailabilityKind>().Except([Warm, Stopping])
         where (host, condition) != (ModuleHosts.Sidecar, Building)
         select (host, condition),
     ];
@@ -41,7 +41,7 @@ public sealed partial class ModuleConditionTests(ModuleHosts hosts) : IClassFixt
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public async Task A_reply_names_the_condition_and_a_step_that_leads_to_the_result(string host, ModuleCondition condition)
+    public async Task A_reply_names_the_condition_and_a_step_that_leads_to_the_result(string host, AvailabilityKind condition)
     {
         var module = new FaultyModule(hosts, host, $"{host}_{condition}".ToLowerInvariant());
         var clients = hosts.ClientsOf(host);
@@ -90,7 +90,7 @@ public sealed partial class ModuleConditionTests(ModuleHosts hosts) : IClassFixt
         Assert.Contains("is a command of the cluster", await hosts.CephAsync(ModuleHosts.Sidecar, "osd tree"), StringComparison.Ordinal);
     }
 
-    private static async Task ArrangeAsync(FaultyModule module, ModuleCondition condition)
+    private static async Task ArrangeAsync(FaultyModule module, AvailabilityKind condition)
     {
         switch (condition)
         {
@@ -140,7 +140,7 @@ public sealed partial class ModuleConditionTests(ModuleHosts hosts) : IClassFixt
         }
     }
 
-    private static void FixCause(FaultyModule module, ModuleCondition condition)
+    private static void FixCause(FaultyModule module, AvailabilityKind condition)
     {
         module.Fix();
         if (condition == Missing)

@@ -33,7 +33,7 @@ public sealed class ModuleChangeReporterTests
     {
         var news = new ModuleChangeReporter();
         var running = Running(run: 1, 4711);
-        var building = running with { Situation = ModuleSituation.Normal with { Condition = ModuleCondition.Building } };
+        var building = running with { Availability = Availability.Normal with { Kind = AvailabilityKind.Building } };
         var failed = running with { ReloadProblem = "the build failed: A.cs(1,1): error CS1002", FailedReloads = 1 };
         news.Next(running);
 

@@ -1,7 +1,7 @@
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>A copy of a <see cref="ModuleMachine"/> after one step, because only the agent's loop may read the machine itself.</summary>
-internal sealed class ModuleStanding(ModuleMachine machine, DateTimeOffset since, int failedReloads)
+internal sealed class MachineSnapshot(ModuleMachine machine, DateTimeOffset since, int failedReloads)
 {
     public ModuleState State { get; } = machine.State;
 
@@ -42,7 +42,7 @@ internal sealed class ModuleStanding(ModuleMachine machine, DateTimeOffset since
     public int FailedReloads => failedReloads;
 
     /// <summary>Whether a user would see no difference.</summary>
-    public bool LooksLike(ModuleStanding other) =>
+    public bool LooksLike(MachineSnapshot other) =>
         (State, Reason, ReloadProblem, LastRun, CurrentRun, FailedReloads, IsBuilding, IsDoubted)
         == (other.State, other.Reason, other.ReloadProblem, other.LastRun, other.CurrentRun, other.FailedReloads, other.IsBuilding,
             other.IsDoubted);

@@ -1,7 +1,10 @@
 namespace MgrPlatform.Modules.Lifecycle;
 
-/// <summary>What the caller of a module's command meets. It is finer than <see cref="ModuleState"/>, whose names scripts match.</summary>
-public enum ModuleCondition
+/// <summary>
+/// Whether a module handles commands, and if not, why. It is more detailed than <see cref="ModuleState"/>, which cannot get new values
+/// because scripts match its names.
+/// </summary>
+public enum AvailabilityKind
 {
     /// <summary>Its newest code handles commands.</summary>
     Running,
