@@ -203,7 +203,9 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
     {
         // Handshakes do not need the loop. A client that completed one during a hung sync would stop looking for a working monitor.
         var accept = new AcceptOptions(
-            () => _syncs.IsHung ? null : new MonitorAuthenticator(() => _core.Keys, _peers, _options.Modes, Now, RandomNumberGenerator.Fill),
+            () => _syncs.IsHung
+                ? null
+                : new MonitorAuthenticator(() => _core.Keys, _peers, _options.Modes, Now, RandomNumberGenerator.Fill),
             static type => type == EntityType.Monitor ? PeerPolicy.Lossless : PeerPolicy.Lossy,
             _connections);
         var acceptsMsgr1 = _options.Modes.Contains(ConnectionMode.Crc) && _core.Context.Config.Get(MonitorKeys.BindsMsgr1);
