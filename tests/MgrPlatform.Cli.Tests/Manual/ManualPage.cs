@@ -12,6 +12,7 @@ namespace MgrPlatform.Cli.Tests.Manual;
 /// <item>A command whose output ends with <c>READY</c> keeps running. <c>&gt; </c> starts a line that is typed into it, and lines before
 /// a block's first prompt are its output.</item>
 /// <item>A source block is saved as a file if the paragraph before it ends with <c>as `PATH`:</c>.</item>
+/// <item>If that paragraph ends with <c>to the class in `PATH`:</c>, the block is added to the last class of that file.</item>
 /// <item>The HTML comment <c>not run: REASON</c> before a block skips it. <c>repeat: REASON</c> repeats each of its shell commands
 /// until the output matches. <c>keeps running: REASON</c> starts its command in another terminal.</item>
 /// </list>
@@ -63,6 +64,12 @@ internal static partial class ManualPage
                 $"line {block.Line + 1}: make this a ```console block, or put <!-- not run: REASON --> before it");
         }
 
+        var member = ClassFileName().Match(previous);
+        if (member.Success)
+        {
+            return [new PageStep.AddToClass(firstLine, member.Groups["path"].Value, $"{block.Lines}\n")];
+        }
+
         var file = FileName().Match(previous);
         return file.Success ? [new PageStep.SaveFile(firstLine, file.Groups["path"].Value, $"{block.Lines}\n")] : [];
     }
@@ -112,4 +119,7 @@ internal static partial class ManualPage
 
     [GeneratedRegex(@"\bas\s`(?<path>[^`]+)`:$")]
     private static partial Regex FileName();
+
+    [GeneratedRegex(@"\bto\sthe\sclass\sin\s`(?<path>[^`]+)`:$")]
+    private static partial Regex ClassFileName();
 }

@@ -10,9 +10,39 @@ public sealed class ManualTests
     [Fact]
     public Task The_commands_of_the_README_print_what_it_shows() => FollowAsync("README.md", isInstalled: false);
 
+    [Fact]
+    public Task The_installation_page_puts_mgrp_in_the_PATH() => FollowAsync("docs/operators/install.md", isInstalled: false);
+
+    /// <summary>These pages continue with the module that the reader has written in the Python or C# guide.</summary>
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData("module-authors/commands-and-data", "python")]
+    [InlineData("module-authors/commands-and-data", "csharp")]
+    [InlineData("module-authors/reloading", "python")]
+    [InlineData("module-authors/ship", "python")]
+    [InlineData("module-authors/ship", "csharp")]
+    [InlineData("operators/troubleshooting", "python")]
+    public Task The_commands_of_a_page_that_continues_a_guide_print_what_it_shows(string name, string guide)
+    {
+        var page = $"docs/{name}.md";
+        var otherLanguage = guide == "python" ? ".cs" : ".py";
+        var steps = Read(page).Where(step => step is not PageStep.AddToClass member || Path.GetExtension(member.Path) != otherLanguage);
+        return FollowAsync(page, [.. ModuleOf(guide), .. steps], isInstalled: true);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task The_deployment_page_installs_the_package_of_the_shipping_page()
+    {
+        const string Page = "docs/operators/deploy.md";
+        var pack = Read("docs/module-authors/ship.md")[0];
+        return FollowAsync(Page, [.. ModuleOf("python"), pack, .. Read(Page)], isInstalled: true);
+    }
+
     [Theory]
     [Trait("matrix", "full")]
     [InlineData("python")]
+    [InlineData("csharp")]
     [InlineData("javascript")]
     [InlineData("dotnet")]
     public Task The_commands_of_a_guide_print_what_it_shows(string guide) =>
@@ -79,6 +109,13 @@ public sealed class ManualTests
         }
 
         return [.. plugin, .. steps.Except(files)];
+    }
+
+    /// <summary>The guide's first command, which generates the module, and the files that it then saves.</summary>
+    private static List<PageStep> ModuleOf(string guide)
+    {
+        var steps = Read($"docs/module-authors/{guide}.md");
+        return [steps[0], .. steps.OfType<PageStep.SaveFile>()];
     }
 
     private static List<PageStep> Read(string page) => ManualPage.Read(File.ReadAllText(RepositoryFolder.File(page)));

@@ -6,6 +6,8 @@ internal abstract record PageStep(int Line)
 {
     public sealed record SaveFile(int Line, string Path, string Content) : PageStep(Line);
 
+    public sealed record AddToClass(int Line, string Path, string Content) : PageStep(Line);
+
     /// <summary>Runs a shell command, which must exit with 0 and print the output.</summary>
     /// <param name="Repeats">The command is repeated until it does so.</param>
     public sealed record Run(int Line, string Command, ShownOutput Output, bool Repeats) : PageStep(Line);

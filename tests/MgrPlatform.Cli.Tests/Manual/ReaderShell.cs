@@ -69,6 +69,13 @@ internal sealed class ReaderShell : IAsyncDisposable
         File.SetUnixFileMode(path, OwnerOnly);
     }
 
+    private static void AddToClass(string path, string member)
+    {
+        var code = File.ReadAllText(path);
+        var end = Path.GetExtension(path) == ".py" ? code.Length : code.LastIndexOf('}');
+        Write(path, code.Insert(end, $"\n{member}".Replace("\n", "\n    ", StringComparison.Ordinal).TrimEnd(' ')));
+    }
+
     private static void CreateFolder(string path)
     {
         if (!Directory.Exists(path))
@@ -85,6 +92,9 @@ internal sealed class ReaderShell : IAsyncDisposable
         {
             case PageStep.SaveFile file:
                 Write(Path.Combine(Checkout, file.Path), file.Content);
+                break;
+            case PageStep.AddToClass member:
+                AddToClass(Path.Combine(Checkout, member.Path), member.Content);
                 break;
             case PageStep.Run run:
                 await RunAsync(run, where, cancellationToken);
