@@ -90,7 +90,7 @@ def totals(rows: list[Row], by: str) -> Table:
     # A volume that was never read can belong to any namespace.
     unread = [row for row in rows if row.volume.has_failed and row.age is None] if by == "namespace" else []
     keys = ["namespace"] if by == "namespace" else ["kind", "pool"]
-    result = [{**dict(zip(keys, key)), **_add_up(group, unread)} for key, group in groups.items()]
+    result: list[dict[str, Any]] = [{**dict(zip(keys, key)), **_add_up(group, unread)} for key, group in groups.items()]
     result.sort(key=lambda total: -total["at_least"])
     sums = [Column("volumes", "number"), _USED, Column("at_least", "bytes", "AT LEAST"), _SIZE, _SNAPSHOTS]
     return Table([*keys, *sums, _AGE, "note"], result)
