@@ -105,7 +105,12 @@ internal sealed class PeerWatch(
         foreach (var peer in peers.Where(peer => !context.Peers.IsReachable(peer, context.Now)))
         {
             context.Peers.MarkLost(peer); // Otherwise the next late ping timer would mark it as seen again.
-            OnUnreachable(peer, "timed out");
+
+            // Nobody pings a monitor that is not in the monmap yet, so only the sync timeout can show that its provider has failed.
+            if (context.Rank != QuorumMap.NoRank)
+            {
+                OnUnreachable(peer, "timed out");
+            }
         }
 
         context.Links.Update();
