@@ -17,6 +17,17 @@ public sealed class SlowHardwareTests
     [Trait("matrix", "full")]
     public void A_quorum_on_slow_hardware_keeps_its_invariants_for_many_seeds() => Assert.Empty(Violations(26, 500, Slow));
 
+    [Theory]
+    [InlineData(9019)]
+    [InlineData(9187)]
+    public void A_new_monitor_completes_its_sync_over_a_slow_link(int seed) => Assert.Empty(Violations(seed, 1, Slow));
+
+    [Fact]
+    public void Slow_members_stay_in_the_quorum_when_another_slow_member_fails() => Assert.Empty(Violations(9103, 1, Slow));
+
+    [Fact]
+    public void A_lease_is_long_enough_when_both_the_disks_and_the_links_are_slow() => Assert.Empty(Violations(9199, 1, Slow));
+
     [Fact]
     [Trait("tier", "slow")]
     public void A_quorum_that_ignores_long_leases_is_caught_with_a_stale_read()

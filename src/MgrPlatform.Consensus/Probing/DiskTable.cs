@@ -190,9 +190,9 @@ internal sealed class DiskTable(MachineContext context)
             return Durations.Max(context.Peers.Disk.Value, _ownStall.Recent(length, context.Now));
         }
 
+        // A peer that was slow still counts as slow while it is down. Otherwise its failure would make the other slow disks outliers.
         var peer = PeerAt(rank);
-        var reported = context.Links.IsLinked(rank) ? peer.Report?.SyncTime : null;
-        return Durations.Max(reported ?? TimeSpan.Zero, peer.Stall.Recent(length, context.Now));
+        return Durations.Max(peer.Report?.SyncTime ?? TimeSpan.Zero, peer.Stall.Recent(length, context.Now));
     }
 
     private bool HasFastMajority(int rank) =>

@@ -19,7 +19,7 @@ internal sealed class PeerTracker(QuorumOptions options)
 
     public LatencyEstimate Disk { get; } = new(SyncPings.MaxTimeout);
 
-    /// <summary>The latency of this member's disk or of its slowest working link, whichever is higher.</summary>
+    /// <summary>The latency of this member's disk plus that of its slowest working link, because an answer needs both.</summary>
     public TimeSpan OwnLatency { get; private set; }
 
     /// <summary>The highest <see cref="OwnLatency"/> of this member and the reachable peers that it waits for.</summary>
@@ -47,7 +47,7 @@ internal sealed class PeerTracker(QuorumOptions options)
     public void UpdateLatencies(TimeSpan disk, Func<string, bool> isWaitedFor)
     {
         var peers = _lastSeen.Keys.Where(isWaitedFor).ToList();
-        OwnLatency = peers.Select(RoundTrip).Append(disk).Max();
+        OwnLatency = disk + peers.Select(RoundTrip).DefaultIfEmpty().Max();
         QuorumLatency = peers.Select(address => _reported.GetValueOrDefault(address)).Append(OwnLatency).Max();
     }
 

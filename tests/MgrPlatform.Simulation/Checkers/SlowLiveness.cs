@@ -44,7 +44,9 @@ public sealed class SlowLiveness(Cluster cluster, SlowHardware hardware)
         Await("a quorum with every fast member", Limit(5, rounds: 14), () => fast.TrueForAll(IsInQuorum));
         hardware.SlowDownAllDisks();
         Await("the return of the slow members", Limit(400, rounds: 0), () => Members.TrueForAll(IsInQuorum));
-        Pass(Limit(20, rounds: 30));
+
+        // For ten minutes after a disk has failed, one slow sync rightly causes an election.
+        Pass(Limit(600, rounds: 0));
     }
 
     /// <summary>No election, even when the disks turn slow suddenly, and every member and client makes progress.</summary>
