@@ -6,7 +6,8 @@ internal static class CephUsage
     public const string Text = """
         Description:
           Send a command to a running cluster, as Ceph's ceph CLI does. Without an option that selects a
-          cluster, mgrp uses the dev cluster (.mgrp) in this directory or a parent, then the file named by
+          cluster, mgrp uses the dev cluster (.mgrp) in this directory or a parent, or the cluster of an
+          'mgrp module dev' that was started in this directory. Otherwise it uses the file named by
           CEPH_CONF, then /etc/ceph/ceph.conf.
 
           Output goes to stdout and status messages go to stderr. The exit code is the command's errno.
