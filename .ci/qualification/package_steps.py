@@ -21,17 +21,19 @@ rm -rf "$2"
 mkdir "$2"
 tar -xf mgrp-*-linux-x64.tar.gz -C "$2" --strip-components=1
 test -x "$2/mgrp-native"
+cd -
+commit=$(git rev-parse HEAD | cut -c -12)
+built=$("$2/mgrp" --version)
+[[ $built == *" ($commit)" ]] || { echo "the packages are $built, but this checkout is at $commit; build them here"; exit 1; }
 if [ "$MGRP_RELEASE" ]; then
-  cd -
-  version=$(packaging/version.sh)
-  wanted="mgrp $version ($(git rev-parse HEAD | cut -c -12))"
-  "$2/mgrp" --version | grep -Fx "$wanted" || { echo "the packages are not $wanted; build them here with MGRP_RELEASE=1"; exit 1; }
+  wanted="mgrp $(packaging/version.sh) ($commit)"
+  [ "$built" = "$wanted" ] || { echo "the packages are not $wanted; build them here with MGRP_RELEASE=1"; exit 1; }
 fi
 '''
 
 
 def unpack(context: Context, is_release: bool) -> Step:
-    """For a release, the packages must have the final version, and come from this commit."""
+    """The packages must come from this commit. For a release, they must also have the final version."""
     env = ['env', f'MGRP_RELEASE={"1" if is_release else ""}']
     build = Step('packages/build', [*env, 'packaging/build.sh', context.packages, 'amd64', 'arm64', 'tool', 'sdks'], 120,
                  ['dotnet', 'node', 'packaging'], uses=Uses.BUILD)
