@@ -28,9 +28,16 @@ public sealed class ArgumentConstraint
     public static ArgumentConstraint Fits(string pattern)
     {
         var dotnet = new Lazy<Regex?>(() => Compile(pattern));
-        var posix = new Lazy<Regex?>(() => PosixPattern.Translate(pattern) is { } translated ? Compile(translated) : null);
+        var posix = new Lazy<Regex?>(CompilePosix);
         return new ArgumentConstraint(
             "regex " + pattern, text => dotnet.Value?.IsMatch(text) == true || posix.Value?.IsMatch(text) == true);
+
+        Regex? CompilePosix()
+        {
+            // In POSIX, [^\s] excludes only a backslash and an 's'. That reading would lift the restriction that the author meant.
+            var isForDotNet = dotnet.Value is not null && PosixPattern.ExcludesByEscape(pattern);
+            return !isForDotNet && PosixPattern.Translate(pattern) is { } translated ? Compile(translated) : null;
+        }
     }
 
     public bool Holds(string argument) => _matches(argument);

@@ -16,6 +16,8 @@ public sealed class RestrictedArgumentTests
     [InlineData("config-key get", "key regex \"[[:nosuch:]]\"", "key", "\"n\"", false)]
     [InlineData("config-key get", "key regex \"[a\"", "key", "\"a\"", false)]
     [InlineData("config-key get", "key regex \"a.*\"", "key", "\"a\\nb\"", true)]
+    [InlineData("config-key get", "key regex \"[^\\]+\"", "key", "\"a b\"", true)]
+    [InlineData("config-key get", "key regex \"[^\\/]+/[[:digit:]]\"", "key", "\"a/1\"", true)]
     [InlineData("osd crush reweight", "weight=1", "weight", "1.0", true)]
     [InlineData("osd crush reweight", "weight=0.5", "weight", "0.50", true)]
     [InlineData("osd crush reweight", "weight=1", "weight", "1.5", false)]
@@ -34,6 +36,12 @@ public sealed class RestrictedArgumentTests
     [InlineData("health mute", "sticky=true", "sticky", "true")]
     public void A_key_of_release_0_8_keeps_its_grants(string prefix, string restriction, string name, string json) =>
         Assert.True(Allows(prefix, restriction, name, json));
+
+    [Theory]
+    [InlineData("\"pool=rbd\"", true)]
+    [InlineData("\"pool=rbd, allow *\"", false)]
+    public void A_key_of_release_0_8_keeps_its_restriction(string json, bool isAllowed) =>
+        Assert.Equal(isAllowed, Allows("config-key get", "key regex \"pool=[^\\s]+\"", "key", json));
 
     private static bool Allows(string prefix, string restriction, string name, string json)
     {
