@@ -13,6 +13,9 @@ internal sealed record QuotaGrowth(string Pools, int Osd, double? Level, double 
     /// <summary>Ceph enforces a quota some seconds late, and the other pools grow too.</summary>
     private const double Margin = 0.05;
 
+    /// <summary>The default of <c>osd_max_object_size</c>.</summary>
+    private const double LargestObject = 128 << 20;
+
     public string Text => Level switch
     {
         null => $"The usage of {Pools} or its OSDs is unknown, so the new quota may not fit.",
@@ -71,12 +74,13 @@ internal sealed record QuotaGrowth(string Pools, int Osd, double? Level, double 
         static bool Rises(ulong from, ulong to, long used) => from > 0 && (to > from || (to == 0 && ulong.CreateSaturating(used) >= from));
     }
 
-    /// <summary>It assumes that new objects are as large as the present ones.</summary>
+    /// <summary>It assumes that new objects are as large as the present ones. If those have no data, it assumes the worst.</summary>
     private static double BytesAdmitted(PgPool pool, (long Bytes, long Objects) contents)
     {
         var byBytes = pool.QuotaMaxBytes > 0 ? (double)pool.QuotaMaxBytes - contents.Bytes : double.PositiveInfinity;
+        var objectSize = contents.Bytes > 0 ? (double)contents.Bytes / Math.Max(1, contents.Objects) : LargestObject;
         var byObjects = pool.QuotaMaxObjects > 0
-            ? ((double)pool.QuotaMaxObjects - contents.Objects) * contents.Bytes / Math.Max(1, contents.Objects)
+            ? ((double)pool.QuotaMaxObjects - contents.Objects) * objectSize
             : double.PositiveInfinity;
         return Math.Max(0, Math.Min(byBytes, byObjects));
     }

@@ -368,6 +368,19 @@ public sealed class AssessmentTests
         Assert.Equal(code, string.Concat(Assess($"osd pool set-quota by_host {to}").Reasons.Select(static reason => reason.Code)));
     }
 
+    [Theory]
+    [InlineData(1_000_000, "")]
+    [InlineData(1_000_000_000, "quota_does_not_fit")]
+    public void An_object_quota_does_not_hide_the_growth_of_an_empty_pool(long bytes, string code)
+    {
+        Apply("osd pool set-quota by_rack max_objects 1000");
+        Apply("osd pool set-quota by_rack max_bytes 1000");
+
+        var reasons = Assess($"osd pool set-quota by_rack max_bytes {bytes}").Reasons;
+
+        Assert.Equal(code, string.Concat(reasons.Select(static reason => reason.Code)));
+    }
+
     [Fact]
     public void Unsetting_a_flag_is_a_warning_if_the_data_that_it_holds_back_does_not_fit()
     {
