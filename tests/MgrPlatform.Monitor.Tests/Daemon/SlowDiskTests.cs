@@ -53,6 +53,46 @@ public sealed class SlowDiskTests
     }
 
     [Fact]
+    public void Health_never_names_the_disk_of_the_monitor_that_had_the_rank_before()
+    {
+        var cluster = new TestCluster(5).Start();
+        cluster.Give("c", new MonitorInput.Stored(0, TimeSpan.FromSeconds(8)));
+        cluster.Pass(TimeSpan.FromSeconds(6));
+        cluster.Kill("c");
+        cluster.Pass(TimeSpan.FromSeconds(10));
+        Assert.Contains("mon.c took at least 8 s to sync its store on sdc of vm", Health(), StringComparison.Ordinal);
+
+        Assert.Equal(0, cluster.Connect("d").Run("mon rm", "name", "a").Code);
+        cluster.Pass(TimeSpan.FromSeconds(20));
+
+        Assert.Contains("mon.c took at least 8 s", Health(), StringComparison.Ordinal);
+        Assert.DoesNotContain("sdb", Health(), StringComparison.Ordinal);
+
+        string Health() => cluster.Connect("d").Run("health", "detail", "detail").Output;
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_recovered_monitor_that_reaches_only_the_leader_returns(bool hasMissedMap)
+    {
+        var cluster = new TestCluster(3).Start();
+        cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(8)));
+        cluster.Cuts.UnionWith([("a", "c"), ("c", "a")]);
+        cluster.Until(() => cluster.Monitors["b"].Context.IsLeader);
+        cluster.Pass(TimeSpan.FromSeconds(2));
+        cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(8)));
+        if (hasMissedMap)
+        {
+            Assert.Equal(0, cluster.Connect("b").Run("mon set election_strategy", "strategy", "disallow").Code);
+        }
+
+        cluster.Pass(TimeSpan.FromSeconds(90));
+
+        Assert.Contains(0, cluster.Leader.Context.Quorum);
+    }
+
+    [Fact]
     public void A_state_report_of_format_1_follows_the_link_report()
     {
         var stored = Convert.FromHexString(

@@ -19,7 +19,13 @@ internal sealed class TestMonitor
         Name = name;
         Addresses = addresses;
         Store = store;
-        var metadata = new SortedDictionary<string, string> { ["ceph_version"] = "ceph version 16.2.15", ["hostname"] = "vm" };
+        var metadata = new SortedDictionary<string, string>
+        {
+            ["addrs"] = addresses.ToString(),
+            ["ceph_version"] = "ceph version 16.2.15",
+            ["devices"] = $"sd{name}",
+            ["hostname"] = "vm",
+        };
         _core = new MonitorCore(
             new MonitorIdentity(TestCluster.Fsid, name, addresses, metadata),
             options,

@@ -36,7 +36,7 @@ internal sealed class SlowDisk(MonitorContext monitor)
         foreach (var (name, sync) in monitor.FailingDisks().Where(disk => !inQuorum.Contains(disk.Name)))
         {
             syncs[name] = $"took at least {(long)sync.TotalSeconds} s to sync its store{DevicesOf(monitor, name)}; "
-                + "it stays out of the quorum until its disk is fast again or a majority needs it";
+                + "if it is running, it rejoins the quorum when its disk is fast again or a majority needs it";
         }
 
         var (plural, verb) = syncs.Count == 1 ? ("", "is") : ("s", "are");
@@ -78,8 +78,9 @@ internal sealed class SlowDisk(MonitorContext monitor)
     /// <summary>Returns text such as " on sda of node1", or nothing if the store is not on a block device.</summary>
     private static string DevicesOf(MonitorContext monitor, string name)
     {
-        var rank = monitor.MonMap.Ranks.ToList().IndexOf(name);
-        var metadata = monitor.Service<MonmapService>().Metadata.GetValueOrDefault(rank);
+        // Metadata is stored by rank, and an absent monitor does not renew it when the removal of another changes its rank.
+        var addresses = monitor.MonMap.Monitors.GetValueOrDefault(name)?.Addresses.ToString() ?? "";
+        var metadata = monitor.Service<MonmapService>().Metadata.Values.FirstOrDefault(own => own.GetValueOrDefault("addrs") == addresses);
         return metadata?.GetValueOrDefault("devices") is { Length: > 0 } devices
             ? $" on {devices} of {metadata.GetValueOrDefault("hostname")}"
             : "";
