@@ -36,6 +36,7 @@ public abstract class OsdFleet : IAsyncDisposable
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Dictionary<int, FleetOsd> _osds = [];
     private readonly List<Task> _closing = [];
+    private readonly PgTempRequests _pgTemps = new();
     private readonly SocketTransport _transport = new();
     private readonly ILogger<MessengerEndpoint> _endpointLogger;
     private readonly MessengerEndpoint _endpoint;
@@ -198,7 +199,7 @@ public abstract class OsdFleet : IAsyncDisposable
         RunOsds(maps, now, isTick);
         if (isTick || isNewMap)
         {
-            RequestMapChanges();
+            RequestMapChanges(now);
         }
     }
 
@@ -222,13 +223,19 @@ public abstract class OsdFleet : IAsyncDisposable
         }
     }
 
-    private void RequestMapChanges()
+    private void RequestMapChanges(TimeSpan now)
     {
+        _pgTemps.BeginPass();
         foreach (var (primary, request) in FindMapRequests())
         {
-            if (_osds.GetValueOrDefault(primary) is { IsUp: true, Link.Monitor.IsReady: true } sender)
+            if (_osds.GetValueOrDefault(primary) is not { IsUp: true, Link.Monitor: { IsReady: true } session })
             {
-                sender.Send(request);
+                continue;
+            }
+
+            if ((request is MOSDPGTemp wanted ? _pgTemps.TakeUnsent(wanted, session, now) : request) is { } unsent)
+            {
+                session.Send(unsent);
             }
         }
     }
