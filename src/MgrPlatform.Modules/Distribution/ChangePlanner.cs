@@ -123,6 +123,11 @@ internal sealed class ChangePlanner(HostEnvironment env, PackageStore store, Pen
             : chosen;
     }
 
+    /// <summary>Records whether the migration that a command causes needs a copy. An earlier command's waiver must not apply.</summary>
+    public Task RecordWaiverAsync(StoreChange data, DataOrder order, CancellationToken cancellationToken) => data.To > data.From
+        ? new StoreCopies(env, data.Plugin.Name).WaiveAsync(order.SkipsCopy ? data.To : null, cancellationToken)
+        : Task.CompletedTask;
+
     private Task StoreAsync(string module, PendingChange change, CancellationToken cancellationToken) =>
         PendingChange.Records.PutAsync(env.Backend, $"{module}/{change.Id}", change, cancellationToken);
 

@@ -162,6 +162,7 @@ internal sealed class PackageInstaller(
             await changes.TryAsync(plugin, extras, client.Token);
             var note = PackagePreview.DescribeLevel(changes.FindLevel(module, old), plugin);
             client.ThrowIfGone();
+            await planner.RecordWaiverAsync(data, order, cancellationToken);
             var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true);
             await changes.ChangeAsync(module, old, wanted, extras, order.IsForced, cancellationToken);
             outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference)
@@ -392,10 +393,7 @@ internal sealed class PackageInstaller(
         var loaded = await changes.TryAsync(plugin, extras, client.Token);
         extras = extras with { Options = FindChangedOptions(order, plugin, loaded, isSame) };
         client.ThrowIfGone();
-        if (data.To > data.From)
-        {
-            await new StoreCopies(env, module).WaiveAsync(order.Data.SkipsCopy ? data.To : null, cancellationToken);
-        }
+        await planner.RecordWaiverAsync(data, order.Data, cancellationToken);
 
         // An identical package is stored again too, which restores lost chunks and updates a changed URL.
         var package = new StoredPackage(contents.Version, sha256, Level: plugin.KeptLevel);

@@ -87,6 +87,21 @@ public sealed class StoreCopyTests
         await host.RefusesAsync("module rollback hello --restore-data", null, "no copy of the data has version 1");
     }
 
+    [Theory]
+    [InlineData(" --no-data-copy", "")]
+    [InlineData("", " --no-data-copy")]
+    public async Task A_rollback_to_a_later_store_version_skips_the_copy_only_with_its_own_flag(string upgradeFlag, string rollbackFlag)
+    {
+        await using var host = await StartAsync();
+        await host.AskAsync($"module upgrade hello{upgradeFlag}", Second(host, Moves));
+        await host.AskAsync("module upgrade hello --force", host.Package("1.0.0"));
+        var before = Copies(host).Length;
+
+        await host.AskAsync($"module rollback hello --grant{rollbackFlag}");
+
+        Assert.Equal(rollbackFlag.Length == 0 ? before + 1 : before, Copies(host).Length);
+    }
+
     [Fact]
     public async Task A_migration_that_keeps_writing_outlasts_the_start_timeout()
     {
@@ -230,6 +245,8 @@ public sealed class StoreCopyTests
 
     private static byte[] Second(PackageHost host, string code, string fields = "") => host.Package(
         "2.0.0", more: code, fields: $$""" "store_version": 2, "level": "0.9", "capabilities": {"store": ["*"]} {{fields}}""");
+
+    private static StoreCopy[] Copies(PackageHost host) => StoreCopyRecord.Of(host.Test.Backend.Store, "hello").Copies;
 
     private static IEnumerable<string> CopyPieces(PackageHost host) =>
         host.Pieces.Keys.Where(static key => key.StartsWith(StoreCopies.PiecePrefix, StringComparison.Ordinal));
