@@ -23,8 +23,8 @@ internal sealed class ChangeFollower(HostEnvironment env, ModuleDirectory module
         registry.AddStep("pending changes", Follow);
         registry.AddCheck(new("MGR_MODULE_CHANGE", "have an unfinished change of options or data"), () =>
             from module in FindModules()
-            let problem = changes.FindProblem(module)
-            where problem is not null && PendingChange.Find(env.Backend.Store, module) is not null
+            let problem = PendingChange.Find(env.Backend.Store, module) is { } change ? changes.FindProblem(module, change) : null
+            where problem is not null
             select $"Module '{module}' has an unfinished change: {problem}. It is retried automatically");
         registry.BeforeDrain.Add(changes.WhenIdleAsync);
     }

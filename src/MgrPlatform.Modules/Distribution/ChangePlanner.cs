@@ -81,11 +81,10 @@ internal sealed class ChangePlanner(HostEnvironment env, PackageStore store, Pen
         var hasSeenAttempt = false;
         while (PendingChange.Find(env.Backend.Store, module) is { } change && isAwaited(change))
         {
-            // An earlier failure may be that of another change.
             hasSeenAttempt |= pending.IsBusy(module);
-            var problem = pending.FindProblem(module);
+            var problem = pending.FindProblem(module, change);
             var timeout = hasSeenAttempt ? BusyTimeout : WaitTimeout;
-            if ((hasSeenAttempt && problem is not null) || env.Clock() - start > timeout)
+            if (problem is not null || env.Clock() - start > timeout)
             {
                 return $"the last change of the options or data of {module} is unfinished{ModuleAgent.Because(problem ?? "")}";
             }

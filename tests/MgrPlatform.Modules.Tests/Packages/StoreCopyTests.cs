@@ -198,6 +198,26 @@ public sealed class StoreCopyTests
         Assert.DoesNotContain(host.Test.Backend.Store.Keys, static key => key.Contains("hello", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task An_interrupted_import_is_reported_at_once_and_its_half_is_not_kept_as_a_copy()
+    {
+        var first = await PackageHost.StartAsync();
+        Dictionary<string, byte[]> values = new() { ["city"] = [.. "Oslo"u8], ["photo"] = [0xff] };
+        var file = new StoreExport("hello", 1, null, null, values).ToBytes();
+        first.Refuse = static (key, _) => key == "mgr/hello/photo" ? Errno.InputOutput : 0;
+        await using (first)
+        {
+            await first.RefusesAsync("module import hello", file, "data could not be replaced").WaitAsync(Eventually.Limit, Token);
+            Assert.Equal("Oslo", first.Test.Backend.Store["mgr/hello/city"]);
+        }
+
+        await using var next = await PackageHost.StartAsync(first);
+
+        await Eventually.SeeAsync(() => PendingChange.Find(next.Test.Backend.Store, "hello"), static left => left is null, "done", Token);
+        Assert.Equal(values["photo"], next.Pieces["mgr/hello/photo"]);
+        Assert.Empty(Copies(next));
+    }
+
     /// <summary>The records and the piece are stored samples of format 1.</summary>
     [Fact]
     public async Task The_next_manager_finishes_an_interrupted_restore_before_the_module_starts()

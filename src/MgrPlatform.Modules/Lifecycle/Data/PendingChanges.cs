@@ -12,18 +12,19 @@ namespace MgrPlatform.Modules.Lifecycle.Data;
 internal sealed partial class PendingChanges(HostEnvironment env, ModuleDirectory modules, HostSignals signals)
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, Task<string?>> _attempts = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
 
-    /// <summary>Why the last attempt for this module has failed; null if it has not.</summary>
-    public string? FindProblem(string module) => LastAttempt(module) is { IsCompletedSuccessfully: true } done ? done.Result : null;
+    /// <summary>Why the last attempt to make this change has failed; null if it has not.</summary>
+    public string? FindProblem(string module, PendingChange change) =>
+        LastAttempt(module) is { Problem.IsCompletedSuccessfully: true } done && done.Change == change.Id ? done.Problem.Result : null;
 
-    public bool IsBusy(string module) => LastAttempt(module) is { IsCompleted: false };
+    public bool IsBusy(string module) => LastAttempt(module) is { Problem.IsCompleted: false };
 
     public Task WhenIdleAsync()
     {
         lock (_lock)
         {
-            return Task.WhenAll(_attempts.Values);
+            return Task.WhenAll(_attempts.Values.Select(static attempt => attempt.Problem));
         }
     }
 
@@ -40,10 +41,10 @@ internal sealed partial class PendingChanges(HostEnvironment env, ModuleDirector
             {
                 if (!IsBusy(module) && FindWanted() is { } change)
                 {
-                    _attempts[module] = Task.Run(() => AttemptAsync(module, change));
+                    _attempts[module] = new Attempt(change.Id, Task.Run(() => AttemptAsync(module, change)));
                 }
 
-                attempt = LastAttempt(module) ?? Task.FromResult<string?>(null);
+                attempt = LastAttempt(module)?.Problem ?? Task.FromResult<string?>(null);
             }
 
             if (await attempt is { } problem && FindWanted() is not null)
@@ -57,7 +58,7 @@ internal sealed partial class PendingChanges(HostEnvironment env, ModuleDirector
         PendingChange? FindWanted() => PendingChange.Find(env.Backend.Store, module) is { } found && isWanted(found) ? found : null;
     }
 
-    private Task<string?>? LastAttempt(string module)
+    private Attempt? LastAttempt(string module)
     {
         lock (_lock)
         {
@@ -149,4 +150,6 @@ internal sealed partial class PendingChanges(HostEnvironment env, ModuleDirector
 
     [LoggerMessage(EventId = 4049, Level = LogLevel.Warning, Message = "Module {Module}: {What}: {Reason}; retrying")]
     private static partial void NotMade(ILogger logger, string module, string what, string reason);
+
+    private sealed record Attempt(string Change, Task<string?> Problem);
 }
