@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Modules.Simulation;
@@ -91,10 +92,12 @@ internal sealed class Recovery(World world)
 
         world.Monitors.Outage.Begin();
         _ = writer.WriteAsync("note", $"0@{writer.Id}");
+        var wait = world.Operator.CallAsync(term, new JsonObject { ["prefix"] = "module wait", ["module"] = module, ["timeout"] = 30L });
         await world.Time.AdvanceAsync(1);
         world.Operator.Publish(world.Wanted[module].Next(world));
         await world.Time.AdvanceAsync(SettleSeconds);
         History.Require(FindStarted(module) is not null, "a reload stops a module for the rest of a monitor outage", module);
+        History.Require(wait.IsCompleted, "'module wait' outlasts its timeout in a monitor outage", module);
         if (world.OneIn(2))
         {
             writer.Crash();

@@ -19,6 +19,9 @@ internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules
     private static readonly TimeSpan EnableDelay = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>A command waits for the monitors as long as they are down, but the wait for a module must end at its timeout.</summary>
+    private static readonly TimeSpan MonitorTimeout = TimeSpan.FromSeconds(10);
+
     public void Register(FeatureRegistry registry) => registry.AddCommands("module wait", WaitCommandAsync);
 
     /// <param name="duration">How long the module must have been serving.</param>
@@ -53,7 +56,7 @@ internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules
 
             if (readiness.WorksAfter(duration) && await IsAnnouncedAsync(module, cancellationToken))
             {
-                // The monitors may have taken a whole outage to reply, and the module may have failed meanwhile.
+                // The monitors may have taken several seconds to reply, and the module may have failed meanwhile.
                 readiness = Readiness.Of(env, module, modules.Find(module));
                 if (readiness.WorksAfter(duration))
                 {
@@ -99,8 +102,19 @@ internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules
     /// <summary>Tools look commands up with the monitors, which learn them a moment later.</summary>
     private async Task<bool> IsAnnouncedAsync(string module, CancellationToken cancellationToken)
     {
-        var reply = await env.Backend.SendCommandAsync(
-            new CommandTarget("mon", ""), new JsonObject { ["prefix"] = CommandDescriptions.Prefix }, default, cancellationToken);
+        using var timeout = new CancellationTokenSource(MonitorTimeout, env.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        CommandResult reply;
+        try
+        {
+            reply = await env.Backend.SendCommandAsync(
+                new CommandTarget("mon", ""), new JsonObject { ["prefix"] = CommandDescriptions.Prefix }, default, limit.Token);
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            return false;
+        }
+
         if (!reply.IsSuccess)
         {
             return false;
