@@ -68,7 +68,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public CodeSource Source { get; set; } = CodeSource.Directory;
 
-    public Availability Availability => SituationAt(Snapshot);
+    public Availability Availability => AvailabilityAt(Snapshot);
 
     /// <summary>The version of the loaded code, or else of the code on disk.</summary>
     public string Version => (Loaded?.Plugin ?? Plugin)?.Version ?? "";
@@ -168,6 +168,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         Post(new ModuleInput.RunFaulted(run, ModuleText.OneLine(Secrets.Apply(reason))));
     }
 
+    public Availability AvailabilityAt(MachineSnapshot snapshot) =>
+        Availability.Of(this, snapshot, _env.Backend.EnabledModules.Contains(Name), _loop.Route.Reason);
+
     public ModuleStatus Status()
     {
         var snapshot = Snapshot;
@@ -218,7 +221,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             Engine = run?.Runner.Engine ?? "", IsShared = run?.Runner.IsShared ?? false, 
             DataBytes = Account.DataBytes, Declarations = Declarations, FailedReloads = snapshot.FailedReloads,
             BlockedBy = snapshot.BlockedBy?.Text ?? "",
-            Availability = SituationAt(snapshot),
+            Availability = AvailabilityAt(snapshot),
         };
     }
 
@@ -248,9 +251,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             Interlocked.CompareExchange(ref _plugin, current, plugin); // Unless it has moved meanwhile.
         }
     }
-
-    private Availability SituationAt(MachineSnapshot snapshot) =>
-        Availability.Of(this, snapshot, _env.Backend.EnabledModules.Contains(Name), _loop.Route.Reason);
 
     private Plugin ApplyRecords(Plugin found) =>
         KeptLevel.Apply(ManifestRecord.RefuseIfMissing(found, Loaded?.Plugin, _env.Backend.Store), Loaded, _env.Backend.Store);

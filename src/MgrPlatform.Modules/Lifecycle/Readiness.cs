@@ -31,8 +31,12 @@ internal sealed record Readiness(TimeSpan? ServingFor, string? Problem)
         var isInstalled = run is null || installed is null || installed.Sha256 == Installation.ChecksumOf(run.Plugin.Folder);
         var isServing = run is not null && run.Number == snapshot.CurrentRun && isInstalled && change is null;
         var servingFor = isServing ? env.Clock() - snapshot.ServingSince : null;
-        var problem = agent.Availability.Explanation switch
+        var availability = agent.AvailabilityAt(snapshot);
+        var problem = availability.Explanation switch
         {
+            // The usual explanation advises trying again, but a wait ends with this failure, and so does 'module check'.
+            _ when availability.Kind == AvailabilityKind.Restarting =>
+                agent.ForOperator($"module '{module}' has failed{ModuleAgent.Because(snapshot.Reason)}"),
             { Length: > 0 } explanation => explanation,
             _ when !env.Backend.EnabledModules.Contains(module) => $"module '{module}' is being disabled",
             _ when !isInstalled => $"module '{module}' still runs version {run!.Plugin.Version} instead of {installed!.Version}",

@@ -61,6 +61,15 @@ public sealed class StoreCopyTests
     }
 
     [Fact]
+    public async Task A_wait_that_ends_with_a_failed_migration_does_not_advise_trying_again()
+    {
+        await using var host = await StartAsync();
+        await host.RefusesAsync("module upgrade hello", Second(host, Moves + "; 1 / 0"), "has not finished");
+
+        await host.RefusesAsync("module wait hello", null, "module 'hello' has failed (the migration of its stored data failed");
+    }
+
+    [Fact]
     public async Task A_damaged_copy_is_refused_while_the_new_version_still_runs()
     {
         await using var host = await StartAsync();
