@@ -130,8 +130,15 @@ internal static class StoreExportReader
             throw Invalid($"the export's 'stored_json' is '{ModuleText.Printable(storedJson)}', but must be 'plain' or 'attributes'");
         }
 
+        var version = ReadNumber(root, "store_version");
         int? migratingFrom = Find(root, "migrating_from") is null ? null : ReadNumber(root, "migrating_from");
-        return new StoreExport(ReadText(root, "module"), ReadNumber(root, "store_version"), migratingFrom, storedJson, ReadValues(root));
+        if (migratingFrom >= version)
+        {
+            // The next migration would begin at that version, and skip the steps before it.
+            throw Invalid($"the export's 'migrating_from' is {migratingFrom}, but must be lower than its 'store_version' {version}");
+        }
+
+        return new StoreExport(ReadText(root, "module"), version, migratingFrom, storedJson, ReadValues(root));
     }
 
     private static void CheckFields(JsonElement root)

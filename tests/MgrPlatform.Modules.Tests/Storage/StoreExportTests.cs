@@ -86,6 +86,7 @@ public sealed class StoreExportTests
     [InlineData(Head + """, "values": {"a": "sesame", "\u0061": ""}}""", "the key 'a' twice")]
     [InlineData(Head + """, "values": {}, "migrating_form": 1}""", "unknown field 'migrating_form'")]
     [InlineData(Head + """, "values": {}, "migrating_from": 0}""", "at least 1")]
+    [InlineData(Head + """, "values": {}, "migrating_from": 1}""", "must be lower than its 'store_version' 1")]
     [InlineData(Head + """, "values": {}, "stored_json": "camel"}""", "'plain' or 'attributes'")]
     [InlineData(Head + """, "values": {"a": ["sesame"]}}""", "key 'a' must be a string")]
     [InlineData(Head + """, "values": {"a": {"base64": "sesame"}}}""", "valid base64")]
