@@ -252,23 +252,12 @@ internal sealed class ModuleCommands(
         };
     }
 
-    private Task WaiveCopyAsync(ModuleAgent agent, CommandCaller caller, CancellationToken cancellationToken)
-    {
-        var upgrade = new CommandPermission("", "module upgrade", ImmutableDictionary<string, string>.Empty, CommandPermission.Everything);
-        if (!caller.IsAllowed(upgrade))
-        {
-            throw new CommandException(Errno.AccessDenied, $"{caller.Entity} may not use --no-data-copy, which needs mgr 'allow *'");
-        }
-
-        agent.RefreshPlugin();
-        return new StoreCopies(env, agent.Name).WaiveAsync(agent.Plugin?.Manifest?.StoreVersion, cancellationToken);
-    }
-
     private async Task<CommandResult> ReloadAsync(ModuleAgent named, CommandRequest request, CancellationToken cancellationToken)
     {
-        if (request.Command["no_data_copy"]?.GetValue<bool>() == true)
+        if (PackageCommands.AdminFlag(request, "no_data_copy"))
         {
-            await WaiveCopyAsync(named, request.Caller, cancellationToken);
+            named.RefreshPlugin();
+            await new StoreCopies(env, named.Name).WaiveAsync(named.Plugin?.Manifest?.StoreVersion, cancellationToken);
         }
 
         var module = named.Name;

@@ -157,18 +157,18 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
                 $"'{key}' cannot be written before the stored data is migrated; write it in the migration step or in 'serve'");
         }
 
-        if (caller.DroppedKeys.Count >= MaxDroppedKeys)
+        if (caller.Changes.DroppedKeys.Count >= MaxDroppedKeys)
         {
             throw new ModuleCallException(-Errno.TooLong, $"a module can write at most {MaxDroppedKeys} keys before its migration");
         }
 
-        if (caller.DroppedKeys.IsEmpty)
+        if (caller.Changes.DroppedKeys.IsEmpty)
         {
             var line = $"what the module writes to its store before its migration is not stored, such as the key '{key}'";
             caller.Agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, line);
         }
 
-        caller.DroppedKeys[key] = true;
+        caller.Changes.DroppedKeys[key] = true;
     }
 
     private static ModuleCallException TooLarge(int errno, string key, string value) => new(

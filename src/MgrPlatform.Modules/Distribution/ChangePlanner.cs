@@ -101,12 +101,12 @@ internal sealed class ChangePlanner(HostEnvironment env, PackageStore store, Pen
     public StoreCopy? ChooseData(StoreChange data, DataOrder order)
     {
         var copies = new StoreCopies(env, data.Plugin.Name);
-        var fitting = data.IsDowngrade ? Array.Find(copies.Record.Copies, copy => copy.StoreVersion <= data.To) : null;
-        var isLossless = copies.IsMigrationUnfinished && fitting?.Upload == copies.BeforeMigration?.Upload;
+        var fitting = data.IsDowngrade ? copies.FindReadable(data.Plugin) : null;
+        var isLossless = copies.IsMigrationUnfinished && copies.IsBeforeMigration(fitting);
         var chosen = order.Restores || (isLossless && !order.IsForced) ? fitting : null;
         if (chosen is null && data.FindRefusal(order.IsForced) is { } refusal)
         {
-            var age = fitting?.Upload == copies.BeforeMigration?.Upload ? "" : ", which may be older than the last migration";
+            var age = copies.IsBeforeMigration(fitting) ? "" : ", which may be older than the last migration";
             var lack = order.Restores && data.IsDowngrade ? $"no copy of the data has version {data.To} or lower, and " : "";
             var message = fitting is null
                 ? $"{lack}{refusal.Message}"
@@ -115,7 +115,7 @@ internal sealed class ChangePlanner(HostEnvironment env, PackageStore store, Pen
             throw new CommandException(refusal.Errno, message);
         }
 
-        var makesCopy = chosen is null ? data.To > data.From && !copies.IsMigrationUnfinished : !isLossless;
+        var makesCopy = chosen is null ? copies.IsCopyDue(data.Plugin) : !isLossless;
         return makesCopy && !order.SkipsCopy && copies.FindSizeProblem() is { } problem
             ? throw new CommandException(
                 Errno.FileTooBig, $"{data.Plugin.Name} was not changed, because {problem}; to go on without a copy, add --no-data-copy")

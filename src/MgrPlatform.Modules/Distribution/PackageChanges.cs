@@ -19,7 +19,7 @@ namespace MgrPlatform.Modules.Distribution;
 internal sealed partial class PackageChanges(
     HostEnvironment env, ModuleDirectory modules, ModuleRegistry plugins, ModuleCommandTable commands, AgentFactory agents,
     ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, ChangePlanner planner, ModuleArrival arrival,
-    PackageOptions options)
+    PackageOptions options, VersionWatch versions)
 {
     private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(30);
@@ -290,7 +290,7 @@ internal sealed partial class PackageChanges(
         return outcome with
         {
             Summary = outcome.Summary + state,
-            Warnings = [.. outcome.Warnings, .. StandbyProblems.Find(env, module)],
+            Warnings = [.. outcome.Warnings, .. versions.FindStandbyProblems(module)],
             Note = string.Join('\n', notes.Where(static line => line.Length > 0)),
             Failure = isCaller ? null : FindUnfinished(data),
         };

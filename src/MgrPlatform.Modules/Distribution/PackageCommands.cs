@@ -31,6 +31,21 @@ internal sealed class PackageCommands(
         }
     }
 
+    /// <summary>A module may be allowed to roll back or reload, but not to restore access that was taken away, or to risk data.</summary>
+    public static bool AdminFlag(CommandRequest request, string name)
+    {
+        var upgrade = new CommandPermission("", "module upgrade", ImmutableDictionary<string, string>.Empty, CommandPermission.Everything);
+        var needsLess = request.Prefix is "module rollback" or "module reload";
+        if (Flag(request, name) && needsLess && !request.Caller.IsAllowed(upgrade))
+        {
+            throw new CommandException(
+                Errno.AccessDenied,
+                $"{request.Caller.Entity} may not use --{name.Replace('_', '-')}; run the command with the ceph CLI and mgr 'allow *'");
+        }
+
+        return Flag(request, name);
+    }
+
     private async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -66,19 +81,6 @@ internal sealed class PackageCommands(
     private static string? Text(CommandRequest request, string name) => request.Command[name]?.GetValue<string>();
 
     private static bool Flag(CommandRequest request, string name) => request.Command[name]?.GetValue<bool>() == true;
-
-    /// <summary>A module may be allowed to roll back, but not to restore access that was taken away, or to risk stored data.</summary>
-    private static bool AdminFlag(CommandRequest request, string name)
-    {
-        var upgrade = new CommandPermission("", "module upgrade", ImmutableDictionary<string, string>.Empty, CommandPermission.Everything);
-        if (Flag(request, name) && request.Prefix == "module rollback" && !request.Caller.IsAllowed(upgrade))
-        {
-            throw new CommandException(
-                Errno.AccessDenied, $"{request.Caller.Entity} may not use --{name.Replace('_', '-')}; run the command with the ceph CLI");
-        }
-
-        return Flag(request, name);
-    }
 
     private static DataOrder ReadDataOrder(CommandRequest request) =>
         new(AdminFlag(request, "force"), AdminFlag(request, "restore_data"), AdminFlag(request, "no_data_copy"));

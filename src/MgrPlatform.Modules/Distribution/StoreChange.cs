@@ -12,10 +12,10 @@ internal sealed record StoreChange(Plugin Plugin, Stored<StoreVersionRecord> Rec
 
     public int To => StoreVersionRecord.VersionOf(Plugin);
 
-    public bool IsDowngrade => To < From;
+    public bool IsDowngrade => Record.Value?.IsTooNewFor(Plugin) == true;
 
     /// <summary>The code has yet to begin or to finish its migration.</summary>
-    public bool IsPending => To > From || (To == From && Record.Value?.MigratingFrom is not null);
+    public bool IsPending => !IsDowngrade && StoreVersionRecord.FindMigration(Record.Value, Plugin) is not null;
 
     /// <summary>Why the code must not start on the data; null if it may.</summary>
     public string? Conflict => IsDowngrade ? $"{Code} has store_version {To}, but the stored data has version {From}" : Record.Problem;

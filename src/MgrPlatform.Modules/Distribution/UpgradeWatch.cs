@@ -238,10 +238,8 @@ internal sealed partial class UpgradeWatch(
         var plugin = changes.PluginOf(module, previous.Sha256);
         var data = await StoreChange.ReadAsync(env.Backend, plugin, stopping);
         var copies = new StoreCopies(env, module);
-        var copy = data.IsDowngrade && plugin.Problem is null && copies.BeforeMigration?.StoreVersion <= data.To
-            ? copies.BeforeMigration
-            : null;
-        copy = copy is not null && await IsWholeAsync(copies, copy) ? copy : null;
+        var readable = data.IsDowngrade && plugin.Problem is null ? copies.FindReadable(plugin) : null;
+        var copy = copies.IsBeforeMigration(readable) && await IsWholeAsync(copies, readable) ? readable : null;
         var restored = new Installation(Installation.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack)
         {
             PreviousOptions = entry.Watch.OlderOptions,

@@ -23,7 +23,7 @@ internal sealed class VersionWatch(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private Dictionary<(string Module, string Text), TimeSpan> _since = [];
-    private (long Version, Dictionary<string, string[]> Modules) _standbys = (-1, []);
+    private volatile ParsedMap _standbys = new(Version: -1, Modules: []);
     private TimeSpan _next;
 
     /// <summary>The pending write of this manager's key.</summary>
@@ -97,19 +97,32 @@ internal sealed class VersionWatch(
         }
     }
 
-    /// <summary>The modules that each standby lists in its beacon.</summary>
+    /// <summary>The modules that each standby lists in its beacon. Any thread may call this.</summary>
     public Dictionary<string, string[]> Standbys()
     {
         if (!env.Options.IsSidecar && env.Backend.FindDocument("mgr_map") is { } map && map.Version != _standbys.Version)
         {
             using var json = JsonDocument.Parse(map.Json);
-            _standbys = (map.Version, json.RootElement.GetProperty("standbys").EnumerateArray().DistinctBy(NameOf).ToDictionary(
+            var standbys = json.RootElement.GetProperty("standbys").EnumerateArray().DistinctBy(NameOf);
+            _standbys = new ParsedMap(map.Version, standbys.ToDictionary(
                 NameOf, static standby => standby.GetProperty("available_modules").EnumerateArray().Select(NameOf).ToArray()));
         }
 
         return _standbys.Modules;
 
         static string NameOf(JsonElement named) => named.GetProperty("name").GetString()!;
+    }
+
+    /// <summary>What the standbys have reported about a module's package so far. Any thread may call this.</summary>
+    public IEnumerable<string> FindStandbyProblems(string module)
+    {
+        // The map decides who is a standby, because the report of a manager that has left the cluster stays in the store.
+        var records = new PackageRecords(env.Backend.Store);
+        return
+            from name in Standbys().Keys
+            let problem = records.ReportOf(name)?.Problems.GetValueOrDefault(module)
+            where problem is not null
+            select $"the standby mgr.{name} reports a problem with the package, and may not run it after a failover: {problem}";
     }
 
     private string DescribeMissing(string name)
@@ -125,4 +138,6 @@ internal sealed class VersionWatch(
             + $"'ceph module install', copy it to {string.Join(" or ", env.Options.PluginPaths)} on that host, "
             + $"or run 'ceph mgr module disable {name}'";
     }
+
+    private sealed record ParsedMap(long Version, Dictionary<string, string[]> Modules);
 }

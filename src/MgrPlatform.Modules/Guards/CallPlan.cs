@@ -17,11 +17,11 @@ internal abstract record CallPlan(CallEffect Effect)
     /// <summary>Opens a librados connection that can write. Observe mode refuses it, because the host cannot see its use.</summary>
     public sealed record Librados(Func<Task<RpcReply>> Run) : CallPlan(CallEffect.Connection);
 
-    /// <summary>A write to the module's store or options. In a constructor it is deferred, and the reply is sent first.</summary>
+    /// <summary>A write to the module's store or options. The reply is sent when it is stored.</summary>
     /// <param name="Write">It must not be cancellable, because the next run needs to know when it is over.</param>
     public sealed record OwnWrite(Func<Task> Write, RpcReply Result = default) : CallPlan(CallEffect.OwnData);
 
-    /// <summary>A change of the module's own data that cannot be deferred.</summary>
+    /// <summary>Any other change of the module's own data, such as the start of a job.</summary>
     /// <param name="What">Completes the sentence "The module …".</param>
     public sealed record OwnChange(string What, Func<Task<RpcReply>> Run) : CallPlan(CallEffect.OwnData);
 

@@ -147,7 +147,7 @@ public static class HostServices
         .AddScoped(static s => new PackageChanges(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<ModuleCommandTable>(),
             s.Get<AgentFactory>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
-            s.Get<ChangePlanner>(), s.Get<ModuleArrival>(), s.Get<PackageOptions>()))
+            s.Get<ChangePlanner>(), s.Get<ModuleArrival>(), s.Get<PackageOptions>(), s.Get<VersionWatch>()))
         .AddScoped(static s => new ChangePlanner(s.Get<HostEnvironment>(), s.Get<PackageStore>(), s.Get<PendingChanges>()))
         .AddScoped(static s => new StoreTransfer(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageChanges>(), s.Get<ChangePlanner>()))

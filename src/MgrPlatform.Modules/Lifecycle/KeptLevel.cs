@@ -23,7 +23,7 @@ internal sealed record KeptLevel(int Format, string Level)
     /// <summary>An installed package keeps the level that it was installed with, so that a rollback also restores the level.</summary>
     public static Plugin Apply(Plugin found, ModuleRun? loaded, KeySnapshot store)
     {
-        var sha256 = Path.GetFileName(Path.GetDirectoryName(found.Folder));
+        var sha256 = Installation.ChecksumOf(found.Folder);
         var package = PackageRecords.Installations.Find(store, found.Name).Value?.Packages.FirstOrDefault(each => each.Sha256 == sha256);
         return found.Keeping(found.KeptLevel ?? (package is null ? Find(found.Name, loaded, store) : package.Level));
     }

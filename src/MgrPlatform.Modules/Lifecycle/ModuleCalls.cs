@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
@@ -33,9 +32,6 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
     public LoadedState? LoadedState { get; set; }
 
     public RunChanges Changes { get; init; } = new(agent, run);
-
-    /// <summary>The keys that its constructor wrote while a migration was due. These writes were not stored.</summary>
-    public ConcurrentDictionary<string, bool> DroppedKeys { get; } = new(StringComparer.Ordinal);
 
     /// <summary>It has connected with librados, so an outage of the storage can make it fail.</summary>
     public bool UsesStorage { get; set; }

@@ -139,7 +139,7 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
         await UntilExitAsync(run, migration);
 
         // Another load would end a debugging session.
-        var isOutdated = await migration || !calls.DroppedKeys.IsEmpty;
+        var isOutdated = await migration || !calls.Changes.DroppedKeys.IsEmpty;
         return isOutdated && !run.IsDebugged ? LoadAgain(run, "its constructor has seen the data before the migration") : null;
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Logs;
 using Microsoft.Extensions.Logging;
@@ -46,6 +47,9 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
         get => _isOutdated;
         set => _isOutdated = value;
     }
+
+    /// <summary>The keys that its constructor wrote while a migration was due. These writes were not stored.</summary>
+    public ConcurrentDictionary<string, bool> DroppedKeys { get; } = new(StringComparer.Ordinal);
 
     /// <summary>How many of its writes were stored.</summary>
     public int Writes => Volatile.Read(ref _writes);

@@ -66,7 +66,7 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
     /// <summary>The run's copy of the store still has the values that its constructor wrote.</summary>
     private void RestoreDroppedKeys(ModuleRun run)
     {
-        var stored = run.Calls!.DroppedKeys.Keys.Select(
+        var stored = run.Calls!.Changes.DroppedKeys.Keys.Select(
             key => KeyValuePair.Create(key, env.Backend.Store.GetValueOrDefault(StoreKey.Of(run.Plugin.Name, key))));
         PairChanges.Send(run.Runner, PairChanges.Store, stored);
     }

@@ -33,16 +33,20 @@ internal sealed record StoreVersionRecord(int Format, int Version, int? Migratin
     public static string? FindConflict(KeySnapshot store, Plugin plugin) => Records.Find(store, plugin.Name) switch
     {
         { Problem: { } problem } => $"the version of its stored data is unknown, because {problem}",
-        { Value.Version: var stored } when stored > VersionOf(plugin) =>
-            $"its stored data has version {stored}, but this code has store_version {VersionOf(plugin)}; install the newer code",
+        { Value: { } stored } when stored.IsTooNewFor(plugin) =>
+            $"its stored data has version {stored.Version}, but this code has store_version {VersionOf(plugin)}; install the newer code",
         _ => null,
     };
 
     /// <summary>The version that this code has to migrate from; null if the data is up to date.</summary>
-    public static int? FindMigration(KeySnapshot store, Plugin plugin)
+    public static int? FindMigration(KeySnapshot store, Plugin plugin) => FindMigration(Records.Find(store, plugin.Name).Value, plugin);
+
+    /// <inheritdoc cref="FindMigration(KeySnapshot, Plugin)"/>
+    public static int? FindMigration(StoreVersionRecord? record, Plugin plugin)
     {
-        var record = Records.Find(store, plugin.Name).Value;
         var version = record?.MigratingFrom ?? record?.Version ?? 1;
         return version < VersionOf(plugin) ? version : null;
     }
+
+    public bool IsTooNewFor(Plugin plugin) => Version > VersionOf(plugin);
 }

@@ -37,13 +37,16 @@ public sealed class ReviewTests
 
         Assert.Equal($"hello 2.0.0 has replaced 1.0.0 and runs\n{Widening}", await host.AskAsync("module upgrade hello --grant", wide));
         await host.RefusesAsync("module rollback hello", null, "--grant\nChanges from 2.0.0:\n  + documents: df");
-        var module = new CommandCaller("mgr.x.rest", static asked => asked.Prefix == "module rollback");
+        var module = new CommandCaller("mgr.x.rest", static asked => asked.Prefix is "module rollback" or "module reload");
         var rollback = new JsonObject { ["prefix"] = "module rollback", ["module"] = "hello", ["grant"] = true };
         var refused = await host.Test.Host.ExecuteAsync(new CommandRequest(rollback, default, module), Token);
         Assert.StartsWith("mgr.x.rest may not use --grant", refused.Status, StringComparison.Ordinal);
         var forced = new JsonObject { ["prefix"] = "module rollback", ["module"] = "hello", ["force"] = true };
         refused = await host.Test.Host.ExecuteAsync(new CommandRequest(forced, default, module), Token);
         Assert.StartsWith("mgr.x.rest may not use --force", refused.Status, StringComparison.Ordinal);
+        var reload = new JsonObject { ["prefix"] = "module reload", ["module"] = "hello", ["no_data_copy"] = true };
+        refused = await host.Test.Host.ExecuteAsync(new CommandRequest(reload, default, module), Token);
+        Assert.StartsWith("mgr.x.rest may not use --no-data-copy", refused.Status, StringComparison.Ordinal);
         await host.AskAsync("module rollback hello --grant");
         Assert.Equal("1.0.0", await host.AskAsync("hello"));
     }

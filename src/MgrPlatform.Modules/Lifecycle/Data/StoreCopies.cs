@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using MgrPlatform.Commands;
@@ -21,7 +22,7 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
     public StoreCopyRecord Record => StoreCopyRecord.Of(env.Backend.Store, module);
 
     /// <summary>The copy that was made before the last migration, if it is still kept.</summary>
-    public StoreCopy? BeforeMigration => Array.Find(Record.Copies, copy => copy.Upload == Version?.Copy);
+    public StoreCopy? BeforeMigration => Array.Find(Record.Copies, IsBeforeMigration);
 
     private StoreVersionRecord? Version => StoreVersionRecord.Records.Find(env.Backend.Store, module).Value;
 
@@ -36,10 +37,18 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
         ? $"its store is larger than the {env.Options.MaxStoreCopyBytes / 1048576.0:0.###} MiB that the manager can keep a copy of"
         : null;
 
-    /// <summary>This code would raise the version of the data, no copy leads back, and the operator has not waived one.</summary>
-    public bool NeedsCopy(Plugin plugin) => (Version?.Version ?? 1) < StoreVersionRecord.VersionOf(plugin)
-        && !IsMigrationUnfinished
-        && Record.WaivedFor != StoreVersionRecord.VersionOf(plugin);
+    /// <summary>The newest copy that this code can start on.</summary>
+    public StoreCopy? FindReadable(Plugin plugin) =>
+        Array.Find(Record.Copies, copy => copy.StoreVersion <= StoreVersionRecord.VersionOf(plugin));
+
+    /// <summary>Whether it is the copy of the last migration. Any other one is older than what that migration began with.</summary>
+    public bool IsBeforeMigration([NotNullWhen(true)] StoreCopy? copy) => copy is not null && copy.Upload == Version?.Copy;
+
+    /// <summary>This code would raise the version of the data, and no copy leads back.</summary>
+    public bool IsCopyDue(Plugin plugin) => (Version?.Version ?? 1) < StoreVersionRecord.VersionOf(plugin) && !IsMigrationUnfinished;
+
+    /// <summary>A copy is due, and the operator has not waived it.</summary>
+    public bool NeedsCopy(Plugin plugin) => IsCopyDue(plugin) && Record.WaivedFor != StoreVersionRecord.VersionOf(plugin);
 
     /// <param name="version">The <c>store_version</c> whose migration needs no copy; null withdraws a waiver.</param>
     public Task WaiveAsync(int? version, CancellationToken cancellationToken) => Record.WaivedFor == version
