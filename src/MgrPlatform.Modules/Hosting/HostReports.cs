@@ -70,15 +70,15 @@ internal sealed class HostReports(HostEnvironment env, FeatureRegistry features,
 
     private static ModuleReport Describe(ModuleAgent agent)
     {
-        var status = agent.Status();
+        var snapshot = agent.Snapshot;
         return new ModuleReport(
             agent.Name,
-            status.State is not ModuleState.Unsupported && agent.Plugin is { Problem: null } && agent.Declarations.CanRun,
-            status.State is ModuleState.Unsupported or ModuleState.Failed
-                ? status.Reason
+            snapshot.ReportedState is not ModuleState.Unsupported && agent.Plugin is { Problem: null } && agent.Declarations.CanRun,
+            snapshot.ReportedState is ModuleState.Unsupported or ModuleState.Failed
+                ? agent.AdaptHints(snapshot.ReportedReason)
                 : agent.Plugin?.Problem ?? agent.Declarations.Reason,
-            ListedOptions(status.Options),
-            status.Commands)
+            ListedOptions(agent.Declarations.Options),
+            agent.Declarations.Commands)
         {
             AreOptionsUnknown = agent is { Loaded: null, Description: null, Plugin.Problem: null },
         };

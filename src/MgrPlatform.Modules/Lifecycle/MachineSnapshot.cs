@@ -15,6 +15,11 @@ internal sealed class MachineSnapshot(ModuleMachine machine, DateTimeOffset sinc
 
     public string? ReportedFailure { get; } = machine.ReportedFailure;
 
+    /// <summary>The state that users see. A failed module stays failed while it is retried.</summary>
+    public ModuleState ReportedState => ReportedFailure is null ? State : ModuleState.Failed;
+
+    public string ReportedReason => ReportedFailure ?? Reason;
+
     public bool IsDoubted { get; } = machine.IsDoubted;
 
     public TimeSpan? ServingSince { get; } = machine.ServingSince;

@@ -171,10 +171,11 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public Availability AvailabilityAt(MachineSnapshot snapshot) =>
         Availability.Of(this, snapshot, _env.Backend.EnabledModules.Contains(Name), _loop.Route.Reason);
 
+    /// <summary>It formats messages, so periodic work reads <see cref="Snapshot"/> instead.</summary>
     public ModuleStatus Status()
     {
         var snapshot = Snapshot;
-        var (state, reason) = snapshot.ReportedFailure is { } failure ? (ModuleState.Failed, failure) : (snapshot.State, snapshot.Reason);
+        var (state, reason) = (snapshot.ReportedState, snapshot.ReportedReason);
         if (state is ModuleState.Starting or ModuleState.Running && Current is not { IsOpen: true } && HasStalledWrite)
         {
             reason = "it starts to work when the monitors have confirmed the last write of its previous run";

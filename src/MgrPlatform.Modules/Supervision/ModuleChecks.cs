@@ -20,30 +20,30 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
 
     private readonly Dictionary<string, (long Dropped, TimeSpan At)> _losses = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (int Restarts, TimeSpan At)> _restarts = new(StringComparer.Ordinal);
-    private ModuleStatus[] _statuses = [];
 
     public void Register(FeatureRegistry registry)
     {
         registry.AddCheck(new("MGR_MODULE_ERROR", "have failed", HealthSeverity.Error), () =>
-            from status in _statuses
-            where status.State == ModuleState.Failed
-            select $"Module '{status.Name}' has failed: {status.Reason}");
+            from agent in modules.All
+            let snapshot = agent.Snapshot
+            where snapshot.ReportedState == ModuleState.Failed
+            select $"Module '{agent.Name}' has failed: {agent.AdaptHints(snapshot.ReportedReason)}");
         registry.AddCheck(new("MGR_MODULE_RESTARTED", "were restarted"), () =>
-            from status in _statuses
-            where status.State is not (ModuleState.Failed or ModuleState.Disabled) && WasRestarted(status.Name, status)
-            select $"Module '{status.Name}' has failed: {status.RestartReason}; it was restarted (restarts so far: {status.Restarts})");
+            from agent in modules.All
+            let snapshot = agent.Snapshot
+            where snapshot.ReportedState is not (ModuleState.Failed or ModuleState.Disabled) && WasRestarted(agent.Name, snapshot.Restarts)
+            select $"Module '{agent.Name}' has failed: {snapshot.RestartReason}; it was restarted (restarts so far: {snapshot.Restarts})");
         registry.AddCheck(new("MGR_MODULE_RELOAD", "failed to load their new code"), () =>
-            from status in _statuses
-            where status.ReloadProblem.Length > 0
-            select $"Module '{status.Name}' still runs its old code, because the new code failed to load: {status.ReloadProblem}");
+            from agent in modules.All
+            let problem = agent.Snapshot.ReloadProblem
+            where problem.Length > 0
+            select $"Module '{agent.Name}' still runs its old code, because the new code failed to load: {agent.AdaptHints(problem)}");
         registry.AddCheck(new("MGR_MODULE_DEPENDENCY", "have failed dependencies"), () => modules.All.SelectMany(FailedDependencies));
         registry.AddCheck(CheckKind.Limit, () => modules.All.SelectMany(OverLimits));
         registry.AddCheck(new("MGR_MODULE_SHARED", "may have crashed their shared process"), () => shared.Culprits);
         registry.AddCheck(new("MGR_MODULE_LEAK", "could not be unloaded"), () => runtimes.Leaks);
         var records = new RecordCheck(registry.Records);
         registry.AddCheck(new("MGR_MODULE_RECORD", "have an unreadable record"), () => records.FindProblems(env.Backend.Store));
-        registry.AddStep("statuses", () => _statuses =
-            [.. from agent in modules.All where agent.State != ModuleState.Disabled select agent.Status()]);
     }
 
     private static IEnumerable<string> FailedDependencies(ModuleAgent agent)
@@ -62,12 +62,12 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
         }
     }
 
-    private bool WasRestarted(string module, ModuleStatus status)
+    private bool WasRestarted(string module, int restarts)
     {
         var known = _restarts.GetValueOrDefault(module);
-        if (status.Restarts != known.Restarts)
+        if (restarts != known.Restarts)
         {
-            known = (status.Restarts, env.Clock());
+            known = (restarts, env.Clock());
             _restarts[module] = known;
         }
 
