@@ -1,6 +1,7 @@
 using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Apply;
@@ -86,6 +87,10 @@ internal sealed class ModulesFile(string path, List<ApplyException> problems)
         foreach (var option in wanted.Options.Take(MaxOptions))
         {
             Expect(option.Text is not null, option, "needs a value; write \"\" for an empty one, and quote one that begins with '#'");
+
+            // In the command that installs a package, such a name would be taken for a part of the previous option's value.
+            var isName = OptionDeclaration.IsValidName(option.Key);
+            Expect(isName || option.Text is null, option, "is not the name of an option; use letters, digits and underscores");
         }
 
         return TextOf(file) is null ? wanted : AddPackage(wanted, file!);

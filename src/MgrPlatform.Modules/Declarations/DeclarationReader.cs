@@ -136,7 +136,7 @@ internal static class DeclarationReader
     {
         var where = $"options[{index}].";
         var name = Text(option, "name", where);
-        if (name.Length is 0 or > 200 || !name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-' or '.'))
+        if (!OptionDeclaration.IsValidName(name))
         {
             throw new FormatException($"'{where}name' is '{name}'; use letters, digits and underscores");
         }

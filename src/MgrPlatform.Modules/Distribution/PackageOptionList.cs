@@ -43,7 +43,7 @@ internal static class PackageOptionList
 
         void Add(string name, string? value)
         {
-            if (!IsName(name))
+            if (!OptionDeclaration.IsValidName(name))
             {
                 throw new CommandException(
                     Errno.Invalid, $"'{ModuleText.Printable(name)}' is not the name of an option; omit the prefix mgr/MODULE/");
@@ -93,9 +93,6 @@ internal static class PackageOptionList
         ("bool", "no" or "off") => "false",
         _ => text,
     };
-
-    private static bool IsName(string name) =>
-        name.Length > 0 && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-' or '.');
 
     /// <summary>A mistyped name must give an error, and not become a part of the previous value.</summary>
     private static bool IsMeantAsName(string text) => text.StartsWith("mgr/", StringComparison.Ordinal) || !text.Any("/:?&".Contains);

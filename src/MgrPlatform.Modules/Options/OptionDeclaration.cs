@@ -24,4 +24,7 @@ public sealed record OptionDeclaration(
 {
     /// <summary>Its value is stored outside the configuration database, and is never shown.</summary>
     public bool IsSecret { get; init; }
+
+    public static bool IsValidName(string name) =>
+        name.Length is > 0 and <= 200 && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-' or '.');
 }

@@ -64,6 +64,7 @@ public sealed class ModulesFileTests : IDisposable
     [InlineData(Entry + "url: https://me:sesame@example.org/a", 4, "needs a sha256")]
     [InlineData(Entry + "file: absent.mgrp", 4, "cannot be read")]
     [InlineData(Entry + "options: {word:sesame}", 4, "a colon and a space")]
+    [InlineData(Entry + "options: {word: a, x/port: sesame}", 4, "not the name of an option")]
     [InlineData(Entry + "options: {word: [sesame]}", 4, "one value")]
     [InlineData(Entry + "options:\n      word: *sesame", 5, "quote")]
     [InlineData(Entry + "options:\n      word: !sesame", 5, "quote")]
