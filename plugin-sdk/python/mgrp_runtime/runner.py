@@ -373,8 +373,8 @@ class Runner:
             try:
                 return transfer.pack_result(method(*args, **kwargs))
             except Exception as e:
-                if refusal := deliberate_error(e):
-                    raise ProtocolFailure(describe(e), errno=refusal[0]) from None
+                if deliberate_error(e):  # With its own errno, the caller could take it for a missing or starting module.
+                    raise ProtocolFailure(describe(e), errno=-errno.EINVAL) from None
                 raise
 
         self._work(self._remotes, number, job)

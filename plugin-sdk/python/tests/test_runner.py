@@ -392,6 +392,19 @@ class Commands(RunnerTest):
         self.assertEqual(cluster.store["k"], "a?b")
         self.assertEqual(runner.command("hello", person="Zoë 🦑")["stdout"], "Hello, Zoë 🦑")
 
+    def test_a_remote_method_that_refuses_does_not_pass_for_a_missing_or_starting_module(self):
+        runner = self.start("""
+from mgr_module import MgrModule
+from object_format import ErrorResponse
+
+class Module(MgrModule):
+    def refuse(self, number):
+        raise ErrorResponse("no such pool", number)
+""")
+        for number in (-2, -11, -95):  # The caller would raise ImportError, call again, or raise NameError.
+            answer = runner.wait_answer(runner.begin("remote", {"caller": "o", "method": "refuse", "args": [number], "kwargs": {}}))
+            self.assertEqual((answer["error"]["message"], answer["error"]["data"]), ("ErrorResponse: no such pool", {"errno": -22}))
+
     def test_a_remote_answer_over_the_limit_is_an_error(self):
         runner = self.start(limits={"message_bytes": 100000})
         with self.assertRaisesRegex(CallFailed, "the limit for one message is 100000"):
