@@ -12,7 +12,7 @@ from typing import Any, Callable, Mapping, Sequence, TypeVar
 from .findings import Findings
 from .handlers import Handler, description
 from .host import current
-from .replies import deliberate_error
+from .replies import deliberate_error, to_reply
 from .tables import Table, Tables, json_default, members_of, needs_rendering
 
 _F = TypeVar("_F", bound=Callable[..., Any])
@@ -159,18 +159,17 @@ def _error_response(retval: int, message: str) -> Response:
 
 
 def _is_command_result(result: Any) -> bool:
-    if not isinstance(result, tuple) or len(result) != 3:
-        return False
-    retval, stdout, stderr = result
-    return isinstance(retval, int) and isinstance(stdout, (str, bytes)) and isinstance(stderr, str)
+    return isinstance(result, tuple) and len(result) == 3 and isinstance(result[0], int)
 
 
 def _to_response(result: Any) -> Response:
     if _is_command_result(result) and "command_results" in current().rules:
-        retval, stdout, stderr = result
-        if retval != 0:
-            return _error_response(-abs(retval), stderr)
-        result = stdout or None
+        reply = to_reply(result)
+        if "failure" in reply:
+            raise TypeError(reply["failure"] + " To send three values as JSON, a route must return a list.")
+        if reply["retval"] != 0:
+            return _error_response(-abs(reply["retval"]), reply["stderr"])
+        result = result[1] or None
     if isinstance(result, Response):
         return result
     if result is None:

@@ -214,6 +214,29 @@ class Routes(ModuleTest):
         self.assertEqual((403, {"error": "confirm it"}), (refusal.status, refusal.json()))
         self.assertEqual("/typed", module.route("GET", "/typed").text)
 
+    def test_a_malformed_command_result_is_the_handlers_failure_from_level_0_9(self):
+        module = self.load("""
+    @route("GET", "/result")
+    def result(self):
+        return self.runs[-1]
+""")
+
+        def respond(result):
+            module.module.runs.append(result)
+            return module.route("GET", "/result")
+
+        malformed = [(-2, None, "no such pool"), (0, {"pool": "rbd"}, ""), (0, "done", None)]
+        for result in malformed:
+            self.assertEqual(list(result), respond(result).json())
+
+        current().rules = ["command_results"]
+        for result in malformed:
+            with self.assertRaisesRegex(TypeError, "as its std(out|err)"):
+                respond(result)
+        self.assertEqual((b"\xff", 404), (respond((0, b"\xff", "")).body, respond((-2, "", b"gone")).status))
+        for value in ([0, None, ""], ("a", "b", "c"), (18, 2)):
+            self.assertEqual(list(value), respond(value).json())
+
     def test_a_test_calls_routes_as_a_client_does(self):
         module = self.load(self.BODY)
         self.assertEqual({"id": "a/b", "query": {"x": ["1", ""]}}, module.route("GET", "/osds/a%2Fb?x=1&x=").json())
