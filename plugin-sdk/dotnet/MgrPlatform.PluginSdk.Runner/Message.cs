@@ -98,7 +98,7 @@ internal readonly record struct Message(ReadOnlyMemory<byte> Line, int ValueStar
             {
                 writer.WriteNullValue();
             }
-            else if (member is JsonValue scalar && scalar.GetValue<object>() is string { Length: > SegmentLength } text)
+            else if (member is JsonValue scalar && scalar.TryGetValue(out object? held) && held is string { Length: > SegmentLength } text)
             {
                 for (var start = 0; start < text.Length; start += SegmentLength)
                 {
