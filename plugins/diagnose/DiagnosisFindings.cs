@@ -79,8 +79,10 @@ internal static class DiagnosisFindings
 
     public static string Summary(Diagnosis diagnosis)
     {
-        var causes = diagnosis.Findings.Count(static finding => finding.Harm != Harm.None && finding.Id != Pgs.RemainingPgs.InactiveId);
-        var summary = causes > 0 ? $"Found {Wording.Count(causes, "cause")}." : "Found no cause.";
+        var found = diagnosis.Findings.Where(static finding => finding.Harm != Harm.None && finding.Id != Pgs.RemainingPgs.InactiveId)
+            .CountBy(IsOnlyPlace).OrderBy(static kind => kind.Key)
+            .Select(static one => one.Key ? $"only the place of {Wording.Count(one.Value, "fault")}" : Wording.Count(one.Value, "cause"));
+        var summary = $"Found {string.Join(", and ", found.DefaultIfEmpty("no cause"))}.";
         if (diagnosis.Unexplained.Count > 0)
         {
             summary += $" The cause of {Wording.Count(UnexplainedChecks(diagnosis).Count(), "symptom")} is not known.";
@@ -98,6 +100,12 @@ internal static class DiagnosisFindings
 
     public static IEnumerable<string> Details(Diagnosis diagnosis, string code) =>
         diagnosis.HostsOf(code).Select(static host => $"On host {host.Key}: {string.Join(", ", host)}").Concat(diagnosis.DetailsOf(code));
+
+    /// <summary>Whether it names the daemon or host that has failed, and not why.</summary>
+    private static bool IsOnlyPlace(Finding finding) => finding.Id is "MON_NO_QUORUM" or "MON_DOWN" or "MON_ELECTIONS" or "MGR_DOWN"
+        or "MGR_UNRESPONSIVE" or "MGR_RESTART_LOOP" or "OSD_DOWN" or "OSD_SILENT" or "OSD_CRASH_LOOP" or "OSD_FLAPPING" or "PEERING_BLOCKED"
+        or "FS_NO_MDS" or "MDS_UNRESPONSIVE" or "MDS_RANK_DAMAGED" or "MDS_RECOVERY_STUCK" or "MDS_RESTART_LOOP" or "SLOW_OSD"
+        or "SLOW_HOST" or "SCRUB_COMMON_OSD" or "DAEMON_CRASH_LOOP" or "CRASH_COMMON_HOST";
 
     private static IEnumerable<string> UnexplainedChecks(Diagnosis diagnosis) =>
         diagnosis.Unexplained.Select(static symptom => symptom.Id).Distinct();

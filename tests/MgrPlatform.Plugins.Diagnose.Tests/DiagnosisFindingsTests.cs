@@ -53,6 +53,17 @@ public sealed class DiagnosisFindingsTests
     }
 
     [Fact]
+    public void A_finding_that_names_only_a_place_is_not_counted_as_a_cause()
+    {
+        var diagnosis = new Diagnosis();
+        diagnosis.Findings.Add(new Finding("OSD_DOWN", Harm.BlockedIo, "osd.1", "It is down."));
+        Assert.Equal("Found only the place of 1 fault.", DiagnosisFindings.Summary(diagnosis));
+
+        diagnosis.Findings.Add(new Finding("FLAG_PAUSE", Harm.BlockedIo, "pause", "It is set."));
+        Assert.Equal("Found 1 cause, and only the place of 1 fault.", DiagnosisFindings.Summary(diagnosis));
+    }
+
+    [Fact]
     public void A_skipped_analysis_is_not_shown_as_healthy()
     {
         var diagnosis = new Diagnosis();
