@@ -35,23 +35,21 @@ internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDeleg
 
         var before = (Uri, Problem);
         await DisposeAsync();
-        _wanted = wanted;
+        (_wanted, Uri) = (wanted, null); // If the start throws, the next call must not take the old server for running.
         try
         {
             (Uri, Problem) = (await StartAsync(cancellationToken), null);
         }
         catch (UnusableSettingsException error)
         {
-            (Uri, Problem) = (null, error.Message);
+            Problem = error.Message;
         }
         catch (CryptographicException error)
         {
-            Uri = null;
             Problem = $"cephadm's secure_monitoring_stack or management gateway requires TLS, but there is no certificate: {error.Message}";
         }
         catch (Exception error) when (error is IOException or SocketException or ArgumentException or UriFormatException)
         {
-            Uri = null;
             Problem = $"cannot listen on {address} port {port}: {error.GetBaseException().Message}; "
                 + "change mgr/prometheus/server_port or mgr/prometheus/server_addr";
         }
