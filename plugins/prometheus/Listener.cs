@@ -12,7 +12,8 @@ namespace MgrPlatform.Plugins.Prometheus;
 /// <summary>Runs a server on the configured address, or records why it cannot.</summary>
 /// <param name="tls">Null on a standby, which serves no metrics and, like Ceph's, does not use cephadm's certificate.</param>
 /// <param name="isLastRun">The module is stopping, and not for a reload.</param>
-internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDelegate handler, Func<bool> isLastRun, ILogger log)
+internal sealed class Listener(
+    ModuleHost host, MonitoringTls? tls, LastCertificate lastCertificate, RequestDelegate handler, Func<bool> isLastRun, ILogger log)
     : IAsyncDisposable
 {
     private PlainServer? _server;
@@ -77,13 +78,9 @@ internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDeleg
 
     private async Task<Uri?> StartAsync(CancellationToken cancellationToken)
     {
-        var address = _wanted.Address is "" or "::" ? (Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any)
-            : IPAddress.TryParse(_wanted.Address, out var given) ? given
-            : (await Dns.GetHostAddressesAsync(_wanted.Address, cancellationToken))[0];
+        var address = (await ListenAddress.ResolveAsync(_wanted.Address, cancellationToken))[0];
         var ownAddresses = (await ClusterSnapshot.ReadAsync(host, "mgr_ips", cancellationToken)).Items("ips").Select(static ip => $"{ip}");
-        var shown = address.Equals(IPAddress.IPv6Any) || address.Equals(IPAddress.Any)
-            ? ownAddresses.FirstOrDefault(Dns.GetHostName())
-            : _wanted.Address;
+        var shown = ListenAddress.IsAny(address) ? ownAddresses.FirstOrDefault(Dns.GetHostName()) : _wanted.Address;
         if (_wanted.Taken is { } taken && new UriBuilder(taken.Scheme, shown, _wanted.Port).Uri == taken)
         {
             return null;
@@ -104,7 +101,7 @@ internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDeleg
                 : throw new UnusableSettingsException("mgr/prometheus/client_ca_file needs TLS; set mgr/prometheus/crt_file too");
         }
 
-        var certificate = new ServerCertificate(_wanted.Files, token => tls!.GetCertificateAsync(names, token), log);
+        var certificate = new ServerCertificate(_wanted.Files, lastCertificate, token => tls!.GetCertificateAsync(names, token), log);
         await certificate.LoadAsync(cancellationToken);
         return certificate;
     }

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Plugins.Prometheus;
 
 /// <summary>The cluster's metrics for Prometheus, under the names, the port and the options of Ceph's own module.</summary>
-public sealed class PrometheusModule : MgrModule
+public sealed class PrometheusModule : ServerModule
 {
     private const int DefaultPort = 9283;
     private const string TargetsPath = "/sd/prometheus/sd-config";
@@ -18,11 +18,7 @@ public sealed class PrometheusModule : MgrModule
 
     private static readonly TimeSpan Beat = TimeSpan.FromSeconds(1);
 
-    private TaskCompletionSource _settingsChanged = NewSignal();
     private volatile HealthHistory? _unsavedHistory;
-
-    // No run follows that clients could reconnect to, so waiting for their next requests would only delay the stop.
-    private volatile bool _isLastRun;
 
     [ModuleOption(Description = "IP address or host name to listen on; :: listens on all addresses", Localized = true)]
     public string ServerAddr { get; private set; } = "::";
@@ -103,7 +99,7 @@ public sealed class PrometheusModule : MgrModule
         var images = new ImageStats(Host, Log);
         using var exporter = new Exporter(Host, images, Log);
         var tls = new MonitoringTls(Host);
-        await using var listener = new Listener(Host, tls, context => ReplyAsync(context, exporter), () => _isLastRun, Log);
+        await using var listener = new Listener(Host, tls, LastCertificate, context => ReplyAsync(context, exporter), () => IsLastRun, Log);
         var listening = KeepListeningAsync(listener, cancellationToken);
         var first = await Task.WhenAny(
             RepeatAsync(10 * Beat, () => RefreshTlsAsync(tls, cancellationToken), cancellationToken),
@@ -120,7 +116,7 @@ public sealed class PrometheusModule : MgrModule
 
     protected override async Task ServeStandbyAsync(CancellationToken cancellationToken)
     {
-        await using var listener = new Listener(Host, tls: null, ReplyAsStandbyAsync, () => _isLastRun, Log);
+        await using var listener = new Listener(Host, tls: null, LastCertificate, ReplyAsStandbyAsync, () => IsLastRun, Log);
         await RepeatAsync(Beat, FollowAsync, cancellationToken);
 
         // Two managers on one host may be configured with the same port. The active manager then gets it.
@@ -132,20 +128,6 @@ public sealed class PrometheusModule : MgrModule
             }
         }
     }
-
-    protected override Task ShutdownAsync(ShutdownReason reason, CancellationToken cancellationToken)
-    {
-        _isLastRun = reason != ShutdownReason.Reload;
-        return Task.CompletedTask;
-    }
-
-    protected override Task ConfigChangedAsync(CancellationToken cancellationToken)
-    {
-        Interlocked.Exchange(ref _settingsChanged, NewSignal()).TrySetResult();
-        return Task.CompletedTask;
-    }
-
-    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>
     /// Waking this process and the manager costs more than a poll does. All loops wait for a multiple of their period on the timers' own
@@ -202,7 +184,7 @@ public sealed class PrometheusModule : MgrModule
     {
         while (true)
         {
-            var changed = Volatile.Read(ref _settingsChanged).Task;
+            var changed = SettingsChanged;
             await TryAsync(() => ListenAsync(listener, cancellationToken));
             await changed.WaitAsync(UntilNext(listener.Uri is null ? Beat : 5 * Beat), Host.Time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

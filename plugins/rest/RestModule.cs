@@ -23,7 +23,7 @@ namespace MgrPlatform.Plugins.Rest;
     NotifyType.MonMap, NotifyType.MonStatus, NotifyType.OsdMap, NotifyType.FsMap,
     NotifyType.ServiceMap, NotifyType.PgSummary, NotifyType.Health,
     NotifyType.ClusterLog, NotifyType.Command)]
-public sealed class RestModule : MgrModule
+public sealed class RestModule : ServerModule
 {
     private const string PortKey = "port";
     private const int AddressInUse = 98; // EADDRINUSE
@@ -39,14 +39,10 @@ public sealed class RestModule : MgrModule
     private readonly MapWatch _watch = new();
     private readonly ClusterStatus _status = new();
     private readonly EventHub _events = new();
-    private TaskCompletionSource _settingsChanged = NewSignal();
     private ApiKeyStore? _keys;
     private AuthSwitch? _auth;
     private RequestLog? _requests;
     private string _problem = "";
-
-    // No run follows that clients could reconnect to, so waiting for their next requests would only delay the stop.
-    private volatile bool _isLastRun;
 
     /// <summary>The address to listen on.</summary>
     [ModuleOption(
@@ -138,7 +134,7 @@ public sealed class RestModule : MgrModule
         var recording = History.RecordAsync(Log, cancellationToken);
         while (!cancellationToken.IsCancellationRequested)
         {
-            var changed = Volatile.Read(ref _settingsChanged).Task;
+            var changed = SettingsChanged;
             await FollowAuthOptionAsync(cancellationToken);
             var settings = Settings();
             await ServeOnceAsync(settings, changed, cancellationToken);
@@ -148,18 +144,10 @@ public sealed class RestModule : MgrModule
     }
 
     /// <inheritdoc/>
-    protected override Task ShutdownAsync(ShutdownReason reason, CancellationToken cancellationToken)
-    {
-        _isLastRun = reason != ShutdownReason.Reload;
-        return Task.CompletedTask;
-    }
-
-    /// <inheritdoc/>
     protected override Task ConfigChangedAsync(CancellationToken cancellationToken)
     {
         _events.CloseRevoked();
-        Interlocked.Exchange(ref _settingsChanged, NewSignal()).TrySetResult();
-        return Task.CompletedTask;
+        return base.ConfigChangedAsync(cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -170,8 +158,6 @@ public sealed class RestModule : MgrModule
         _events.Publish(notification);
         return Task.CompletedTask;
     }
-
-    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private ServerSettings Settings() =>
         new(ServerAddr, ServerPort, FindPort && Host.Options.Find("server_port") is null, Ssl, CrtFile, KeyFile);
@@ -185,7 +171,7 @@ public sealed class RestModule : MgrModule
         {
             var address = await settings.ResolveAsync(cancellationToken);
             Task<CertificatePem> GenerateAsync(CancellationToken token) => GeneratedCertificate.GetAsync(Host, settings.Host, token);
-            var certificate = settings.Ssl ? new ServerCertificate(settings.Files, GenerateAsync, Log) : null;
+            var certificate = settings.Ssl ? new ServerCertificate(settings.Files, LastCertificate, GenerateAsync, Log) : null;
             if (certificate is not null)
             {
                 await certificate.LoadAsync(cancellationToken);
@@ -207,7 +193,7 @@ public sealed class RestModule : MgrModule
             }
             finally
             {
-                var draining = server.DrainAsync(() => _isLastRun);
+                var draining = server.DrainAsync(() => IsLastRun);
                 await streams.CancelAsync(); // An event stream stays open until it is cancelled.
                 await draining;
             }
@@ -221,7 +207,7 @@ public sealed class RestModule : MgrModule
         }
         finally
         {
-            if (!_isLastRun)
+            if (!IsLastRun)
             {
                 // A change that was just accepted may not have sent its commands yet.
                 await requests.WhenIdleAsync().WaitAsync(IdleLimit, CancellationToken.None)
@@ -261,7 +247,7 @@ public sealed class RestModule : MgrModule
         while (true)
         {
             await changed.WaitAsync(cancellationToken);
-            changed = Volatile.Read(ref _settingsChanged).Task;
+            changed = SettingsChanged;
             if (Settings() != settings)
             {
                 return;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Testing;
 
 namespace MgrPlatform.Plugins.Prometheus.Tests;
@@ -36,6 +37,52 @@ public sealed class CertificateFileTests : IDisposable
     }
 
     [Fact]
+    public async Task A_reload_between_a_new_certificate_and_its_key_keeps_the_previous_certificate()
+    {
+        var (keyFile, nextKeyFile) = (Path.Combine(_folder, "key.pem"), Path.Combine(_folder, "next-key.pem"));
+        WriteServer("first");
+        File.Copy(ServerFile, keyFile);
+        await using var first = await ExporterFixture.StartAsync(Configure);
+
+        WriteServer("second");
+        File.Copy(ServerFile, nextKeyFile);
+        await using var second = await ReloadAsync(first);
+
+        Assert.Equal("CN=first", await ScrapeAsync(second, null));
+        Assert.Contains(second.Host.Log, static line => line.Message.Contains("does not match", StringComparison.Ordinal));
+
+        File.Move(nextKeyFile, keyFile, overwrite: true);
+        await using var third = await ReloadAsync(second);
+
+        Assert.Equal("CN=second", await ScrapeAsync(third, null));
+
+        void Configure(TestHostSetup setup) => (setup.Options["crt_file"], setup.Options["key_file"]) = (ServerFile, keyFile);
+
+        async Task<ExporterFixture> ReloadAsync(ExporterFixture previous)
+        {
+            var state = await previous.Host.StopAsync(ShutdownReason.Reload);
+            return await ExporterFixture.StartAsync(setup =>
+            {
+                Configure(setup);
+                setup.State = state;
+            });
+        }
+    }
+
+    [Fact]
+    public async Task Other_files_that_are_unusable_do_not_get_the_previous_certificate()
+    {
+        WriteServer("first");
+        await File.WriteAllTextAsync(AuthorityFile, "", Token);
+        await using var exporter = await ExporterFixture.StartAsync(setup => setup.Options["crt_file"] = ServerFile);
+
+        await exporter.Host.SetOptionAsync("crt_file", AuthorityFile);
+
+        await exporter.Host.UntilAsync(static host => host.Health.ContainsKey("PROMETHEUS_NOT_LISTENING"));
+        Assert.Null(exporter.Host.PublishedUri);
+    }
+
+    [Fact]
     public async Task With_a_client_CA_only_its_clients_get_metrics()
     {
         using var authority = Issue("ca", null);
@@ -52,8 +99,10 @@ public sealed class CertificateFileTests : IDisposable
         await Assert.ThrowsAsync<HttpRequestException>(() => ScrapeAsync(exporter, null));
     }
 
-    [Fact]
-    public async Task A_client_loses_its_connection_when_its_CA_is_removed()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_client_loses_its_connection_when_its_CA_is_removed(bool isServerFileDamaged)
     {
         using var authority = Issue("ca", null);
         using var next = Issue("next", null);
@@ -65,6 +114,11 @@ public sealed class CertificateFileTests : IDisposable
         using var client = CreateClient(own, static _ => { });
         var url = exporter.Host.PublishedUri + "metrics";
         await client.GetStringAsync(url, Token);
+
+        if (isServerFileDamaged)
+        {
+            await File.WriteAllTextAsync(ServerFile, "", Token);
+        }
 
         await File.WriteAllTextAsync(AuthorityFile, next.ExportCertificatePem(), Token);
 

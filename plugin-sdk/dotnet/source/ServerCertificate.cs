@@ -7,7 +7,8 @@ namespace MgrPlatform.Plugins;
 
 /// <summary>The certificates for new TLS connections, which follow renewals.</summary>
 /// <param name="fallback">Supplies the certificate if the operator has named no file for it.</param>
-internal sealed class ServerCertificate(CertificateFiles files, Func<CancellationToken, Task<CertificatePem>> fallback, ILogger log)
+internal sealed class ServerCertificate(
+    CertificateFiles files, LastCertificate last, Func<CancellationToken, Task<CertificatePem>> fallback, ILogger log)
 {
     // Polling also sees what a file watcher misses: a replaced symbolic link (certbot, Kubernetes) and network file systems.
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
@@ -51,12 +52,7 @@ internal sealed class ServerCertificate(CertificateFiles files, Func<Cancellatio
             {
                 ClientAuthorities = files.ClientAuthorities.Length > 0 ? CertificatePem.ReadFile(files.ClientAuthorities) : null,
             };
-            if (pem != _current?.Pem)
-            {
-                _current = new Loaded(pem, pem.Load(), LoadClientAuthorities(pem));
-                var leaf = _current.Server.TargetCertificate;
-                log.LogInformation("Using certificate {Subject}, valid until {Expiry:u}", leaf.Subject, leaf.NotAfter.ToUniversalTime());
-            }
+            UseOrKeepLast(pem);
         }
         catch (IOException error)
         {
@@ -64,8 +60,7 @@ internal sealed class ServerCertificate(CertificateFiles files, Func<Cancellatio
         }
         catch (Exception error) when (error is CryptographicException or NotSupportedException)
         {
-            var names = $"{files.Certificate} {files.Key}".Trim();
-            throw new UnusableSettingsException($"cannot load the certificate from {names}: {error.Message}; check {files.Options}");
+            throw new UnusableSettingsException(Describe(error));
         }
     }
 
@@ -75,15 +70,10 @@ internal sealed class ServerCertificate(CertificateFiles files, Func<Cancellatio
         try
         {
             await LoadAsync(cancellationToken);
-            _lastProblem = "";
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            if (error.Message != _lastProblem)
-            {
-                _lastProblem = error.Message;
-                log.LogWarning("Keeping the current certificate: {Reason}", _lastProblem);
-            }
+            WarnOnce(error.Message);
         }
     }
 
@@ -94,6 +84,52 @@ internal sealed class ServerCertificate(CertificateFiles files, Func<Cancellatio
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             await RenewAsync(cancellationToken);
+        }
+    }
+
+    private void UseOrKeepLast(CertificatePem pem)
+    {
+        try
+        {
+            Use(pem);
+            _lastProblem = "";
+        }
+        catch (CryptographicException error) when (last.Find(files) is { } previous)
+        {
+            Use(previous with { ClientAuthorities = pem.ClientAuthorities });
+            WarnOnce(Describe(error));
+        }
+    }
+
+    private void Use(CertificatePem pem)
+    {
+        if (pem == _current?.Pem)
+        {
+            return;
+        }
+
+        _current = new Loaded(pem, pem.Load(), LoadClientAuthorities(pem));
+        if (files.HasCertificate)
+        {
+            last.Remember(files, pem);
+        }
+
+        var leaf = _current.Server.TargetCertificate;
+        log.LogInformation("Using certificate {Subject}, valid until {Expiry:u}", leaf.Subject, leaf.NotAfter.ToUniversalTime());
+    }
+
+    private string Describe(Exception error)
+    {
+        var names = $"{files.Certificate} {files.Key}".Trim();
+        return $"cannot load the certificate from {names}: {error.Message}; check {files.Options}";
+    }
+
+    private void WarnOnce(string problem)
+    {
+        if (problem != _lastProblem)
+        {
+            _lastProblem = problem;
+            log.LogWarning("Keeping the current certificate: {Reason}", problem);
         }
     }
 

@@ -17,23 +17,17 @@ internal sealed record ServerSettings(string Address, int Port, bool FindsPort, 
     {
         "" or "*" => null,
         "localhost" => IPAddress.Loopback.ToString(),
-        _ when IPAddress.TryParse(address, out var ip) => ip.Equals(IPAddress.IPv6Any) || ip.Equals(IPAddress.Any) ? null : ip.ToString(),
+        _ when IPAddress.TryParse(address, out var ip) => ListenAddress.IsAny(ip) ? null : ip.ToString(),
         _ => address,
     };
 
     /// <summary>The address to listen on.</summary>
     public async Task<IPAddress> ResolveAsync(CancellationToken cancellationToken)
     {
-        if (Address is "" or "::" or "*")
-        {
-            return Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any;
-        }
-
         try
         {
-            return IPAddress.TryParse(HostOf(Address) ?? Address, out var address)
-                ? address
-                : (await Dns.GetHostAddressesAsync(Address, cancellationToken)).OrderBy(static found => found.AddressFamily).First();
+            var name = Address == "*" ? "::" : HostOf(Address) ?? Address;
+            return (await ListenAddress.ResolveAsync(name, cancellationToken)).OrderBy(static found => found.AddressFamily).First();
         }
         catch (Exception error) when (error is SocketException or ArgumentException or InvalidOperationException)
         {
