@@ -87,14 +87,18 @@ public sealed class ModuleRouteTests
         var services = JsonNode.Parse((await cluster.UntilTextAsync("mgr services", "\"rest\"")).OutputText)!;
         using var client = await ClientAsync(cluster, new Uri($"{services["rest"]}api/v2/module/echo/routes/"));
 
-        var responses = await Task.WhenAll(
-            Enumerable.Range(0, 32).Select(_ => client.GetAsync("large", HttpCompletionOption.ResponseHeadersRead, Token)));
+        // Together they exceed the 512 MiB that rest holds for its clients. Sent all at once, they would time out in the module's queue.
+        List<HttpResponseMessage> responses = [];
+        while (responses.Count < 80)
+        {
+            responses.Add(await client.GetAsync("large", HttpCompletionOption.ResponseHeadersRead, Token));
+        }
 
         Assert.Equal(
             [HttpStatusCode.OK, HttpStatusCode.ServiceUnavailable], responses.Select(static one => one.StatusCode).Distinct().Order());
         Assert.Contains("small", await client.GetStringAsync("echo/small", Token), StringComparison.Ordinal);
         Assert.Equal((0, 0), (cluster.Module("rest").Restarts, cluster.Module("echo").Restarts));
-        Array.ForEach(responses, static response => response.Dispose());
+        responses.ForEach(static response => response.Dispose());
     }
 
     /// <returns>The version that handled each request. The last one is sent after the end.</returns>
