@@ -227,7 +227,12 @@ internal sealed partial class PackageChanges(
     public async Task ReturnToAsync(
         Plugin plugin, Installation? old, Installation? wanted, PackageExtras extras, bool isForced, CancellationToken cancellationToken)
     {
-        (await StoreChange.ReadAsync(env.Backend, plugin, cancellationToken)).Enforce(isForced);
+        var data = await StoreChange.ReadAsync(env.Backend, plugin, cancellationToken);
+        if (data.FindRefusal(isForced) is { } refusal)
+        {
+            throw new CommandException(refusal.Errno, refusal.Message + (wanted is null && data.IsDowngrade ? OfferCopy(plugin) : ""));
+        }
+
         var replaced = modules.Find(plugin.Name)?.Plugin;
         var undo = new Undo(old, planner.ReadValues(plugin.Name, extras.Options));
         await planner.CommitAsync(plugin.Name, wanted, extras, cancellationToken);
@@ -281,6 +286,11 @@ internal sealed partial class PackageChanges(
         var module = plugin.Name;
         var isCaller = client.Entity == $"mgr.{env.Backend.Identity.ManagerId}.{module}";
         var state = await StateAsync(module, isEnabled, isCaller, cancellationToken);
+        if (DescribeSuccessor(plugin) is { } successor)
+        {
+            return outcome with { Summary = $"{outcome.Summary}, but another command has since {successor}" };
+        }
+
         var data = StoreChange.Of(env.Backend.Store, plugin);
         var sourceNote = modules.Find(module)?.Availability.SourceNote is { Length: > 0 } note ? $"note: {note}" : "";
         var migration = data.Record.Value?.MigratingFrom is not null && !env.Backend.EnabledModules.Contains(module)
@@ -295,6 +305,30 @@ internal sealed partial class PackageChanges(
             Failure = isCaller ? null : FindUnfinished(data),
         };
     }
+
+    /// <summary>A removal has no <c>--restore-data</c>, so the operator must import the copy.</summary>
+    private string OfferCopy(Plugin plugin)
+    {
+        var copies = new StoreCopies(env, plugin.Name);
+        if (copies.FindReadable(plugin) is not { } copy)
+        {
+            return "";
+        }
+
+        var number = Array.FindIndex(copies.Record.Copies, each => each.Upload == copy.Upload) + 1;
+        var export = $"ceph module export {plugin.Name} --copy {number}";
+        return env.Options.Hints.Adapt(
+            $". To run it on its own data ({copy.Describe()}), save that with '{export} -o FILE', disable the module, "
+                + "remove it with --force, import the file, and enable it");
+    }
+
+    /// <summary>The wait for a module holds no lock, so its result can be about other code. Null if this package is installed.</summary>
+    private string? DescribeSuccessor(Plugin plugin) => PackageRecords.Installations.Find(env.Backend.Store, plugin.Name) switch
+    {
+        { Exists: false } => "removed the package",
+        { Value.Current: { } current } when cache.FolderOf(current.Sha256, plugin.Name) != plugin.Folder => $"changed to {current.Version}",
+        _ => null,
+    };
 
     private string? FindUnfinished(StoreChange data)
     {

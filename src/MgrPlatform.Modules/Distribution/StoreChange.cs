@@ -45,13 +45,4 @@ internal sealed record StoreChange(Plugin Plugin, Stored<StoreVersionRecord> Rec
             Errno.PermissionDenied,
             $"{Conflict}, so nothing was changed; to start that code although it may misread the data, repeat the command with --force");
     }
-
-    /// <exception cref="CommandException">The code must not start on the data.</exception>
-    public void Enforce(bool isForced)
-    {
-        if (FindRefusal(isForced) is { } refusal)
-        {
-            throw refusal;
-        }
-    }
 }

@@ -149,6 +149,25 @@ public sealed class StoreVersionTests
     }
 
     [Fact]
+    public async Task A_refused_removal_names_the_steps_that_return_to_the_copy()
+    {
+        await using var host = await PackageHost.StartAsync(prepare: static plugins => TestPackage.WriteFolder(plugins, "1.0.0"));
+        host.Test.Backend.SetStore(["mgr/hello/city"], "Bern");
+        await host.AskAsync("module install", Package(host, 2));
+        await host.RefusesAsync("module remove hello", null, "save that with 'ceph module export hello --copy 1 -o FILE'");
+
+        var copy = await host.AskAsync("module export hello --copy 1");
+        host.Test.Backend.Disable("hello");
+        await host.AskAsync("module remove hello --force");
+        await host.AskAsync("module import hello", System.Text.Encoding.UTF8.GetBytes(copy));
+        host.Test.Backend.Enable("hello");
+        await host.AskAsync("module wait hello --seconds 0");
+
+        Assert.Equal("1.0.0", await host.AskAsync("hello"));
+        Assert.Equal(["city=Bern"], host.Test.Backend.Store.Below("mgr/hello/").Select(static pair => $"{pair.Key}={pair.Value}"));
+    }
+
+    [Fact]
     public async Task Force_does_not_replace_a_record_that_cannot_be_read()
     {
         await using var host = await PackageHost.StartAsync();
