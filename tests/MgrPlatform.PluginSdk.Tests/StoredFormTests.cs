@@ -7,6 +7,8 @@ namespace MgrPlatform.PluginSdk.Tests;
 /// <summary>A value is read in the form that it was stored in, whatever the module's level is now.</summary>
 public sealed class StoredFormTests
 {
+    private const string WrappedTicket = """["mgrp:json:1","attributes",{"pool":"rbd","note":"new"}]""";
+
     private static readonly TimeSpan Month = TimeSpan.FromDays(30);
     private static readonly JsonForm[] Forms = [JsonForm.Plain, JsonForm.Attributes];
 
@@ -81,6 +83,31 @@ public sealed class StoredFormTests
         "approved",
         new StoredJson(JsonForm.Plain, JsonForm.Plain) { KeepsMembers = true }
             .Read<Ticket>("""{"pool":"rbd","note":"approved","removed":1}""")!.Note);
+
+    [Theory]
+    [InlineData("plain", """{"pool":"rbd"}""", """{"pool":"rbd"}""")]
+    [InlineData("plain", """{"pool":"rbd","removed":1}""", """{"pool":"rbd"}""")]
+    [InlineData("plain", """["mgrp:json:1","attributes",{"pool":"rbd"}]""", """{"pool":"rbd"}""")]
+    [InlineData("plain", """{"pool":"rbd","note":"old"}""", WrappedTicket)]
+    [InlineData("plain", """{"pool":"rbd","note":"old","removed":1}""", WrappedTicket)]
+    [InlineData("plain", WrappedTicket, WrappedTicket)]
+    [InlineData("attributes", """{"pool":"rbd"}""", """{"pool":"rbd","note":"new"}""")]
+    public void A_recorded_first_level_stores_the_plain_form_unless_the_data_has_more(string recorded, string before, string after)
+    {
+        var stored = new StoredJson(JsonForm.Plain, JsonForm.Find(recorded)!) { KeepsMembers = true, KeepsPlainValues = true };
+
+        Assert.Equal(after, stored.Write(stored.Read<Ticket>(before)! with { Note = "new" })!.ToJsonString());
+    }
+
+    [Fact]
+    public void A_recorded_first_level_keeps_a_derived_type_that_was_stored()
+    {
+        var stored = new StoredJson(JsonForm.Plain, JsonForm.Plain) { KeepsMembers = true, KeepsPlainValues = true };
+
+        var drive = stored.Read<Drive>("""{"$type":"robot","arm":"left"}""");
+
+        Assert.Equal(new Robot("left"), stored.Read<Drive>(stored.Write(drive)!.ToJsonString()));
+    }
 
     public sealed record Ticket(string Pool)
     {

@@ -17,6 +17,12 @@ public sealed record ModuleLevel(string Name, string Reason, bool IsAssumed)
     /// <summary>Ceph's own modules are written for ceph-mgr, where a module's file never hides a library.</summary>
     public static ModuleLevel OfCeph { get; } = new(LevelChoice.LastWithoutField, "part of Ceph", IsAssumed: false);
 
+    /// <summary>
+    /// The package records the first level, which its author may have named. Its stored values therefore stay plain, unless the stored
+    /// data shows that the module was written for the other form.
+    /// </summary>
+    public bool KeepsPlainValues { get; private init; }
+
     public IEnumerable<string> Rules => LevelChoice.RulesFor(Name, IsAssumed);
 
     /// <param name="assembly">The path of a .NET module's assembly, which need not exist.</param>
@@ -27,7 +33,7 @@ public sealed record ModuleLevel(string Name, string Reason, bool IsAssumed)
 
         // 'pack' of mgrp 0.8.0 also recorded a level that it had only assumed.
         var isDoubtful = manifest is { Language: PluginLanguage.DotNet, Level: LevelChoice.First, HasLevelField: false };
-        return new ModuleLevel(choice.Name, choice.Reason, choice.IsAssumed || isDoubtful);
+        return new ModuleLevel(choice.Name, choice.Reason, choice.IsAssumed || isDoubtful) { KeepsPlainValues = isDoubtful };
     }
 
     internal static ModuleLevel In(string folder, PluginManifest manifest, string? kept = null) =>

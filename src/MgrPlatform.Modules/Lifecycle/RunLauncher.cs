@@ -100,6 +100,11 @@ internal sealed class RunLauncher(HostEnvironment env, FeatureRegistry features,
         }
 
         writer.WriteEndArray();
+        if (start.Level.KeepsPlainValues)
+        {
+            writer.WriteBoolean("keeps_plain_values", true);
+        }
+
         if (LevelRecord.Records.Find(env.Backend.Store, start.Plugin.Name).Value is { } record)
         {
             writer.WriteString("stored_json", record.StoredJson);

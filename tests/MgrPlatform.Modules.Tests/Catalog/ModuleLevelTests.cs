@@ -94,6 +94,7 @@ public sealed class ModuleLevelTests : IDisposable
         var level = Read(fields).Level;
 
         Assert.Equal(("0.6", areComplete), (level.Name, level.Has(LevelRule.CompleteStoredValues)));
+        Assert.Equal(fields.Contains(ModuleLevel.SchemaField, StringComparison.Ordinal), level.KeepsPlainValues);
     }
 
     [Fact]

@@ -22,8 +22,13 @@ public sealed class LevelRecordTests
 
         public sealed record Policy([property: JsonConverter(typeof(Millis))] TimeSpan Time);
 
+        public sealed record Ticket(string Pool, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Note);
+
         public sealed class Keeper : MgrModule
         {
+            [ModuleCommand("keeper open")]
+            public Task Open(CancellationToken token) => Host.Store.SetJsonAsync("ticket", new Ticket("rbd", "new"), token);
+
             [ModuleCommand("keeper save")]
             public async Task Save(string key, CancellationToken token)
             {
@@ -88,6 +93,25 @@ public sealed class LevelRecordTests
         });
         await second.UntilAsync("keeper", static status => status.CurrentRun == 1, "built", Timeout);
         Assert.Equal("30/7 30/7", (await second.CallAsync("keeper days")).OutputText);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_package_that_records_the_first_level_stores_plain_values()
+    {
+        const string Packed = """
+            {"$schema": "urn:mgrp:level:0.6", "name": "keeper", "language": "dotnet", "capabilities": {"store": ["*"]} }
+            """;
+        await using var test = await TestModuleHost.StartAsync(static (plugins, backend) =>
+        {
+            Install(plugins, backend);
+            TestModuleHost.WriteFile(plugins, "keeper", "plugin.json", Packed);
+        });
+        await test.UntilAsync("keeper", static status => status.CurrentRun == 1, "built", Timeout);
+
+        await test.CallAsync("keeper open");
+
+        Assert.Equal("""{"pool":"rbd"}""", test.Backend.Store["mgr/keeper/ticket"]);
     }
 
     private static string Manifest(string level) =>

@@ -26,6 +26,7 @@ internal sealed class ModuleRules
         Stored = new StoredJson(Json, JsonForm.Find(Replies.Text(initialize, "stored_json")) ?? Json)
         {
             KeepsMembers = rules.Contains("complete_stored_values"),
+            KeepsPlainValues = Replies.Member(initialize, "keeps_plain_values") is { ValueKind: JsonValueKind.True },
         };
     }
 

@@ -15,13 +15,23 @@ internal sealed class StoredJson(JsonForm current, JsonForm recorded)
     private const string MarkerPrefix = "mgrp:json:";
     private const string Marker = MarkerPrefix + "1";
 
+    private volatile bool _hasReadMoreThanPlain;
+
     /// <summary>A value that the plain form would not store completely is written in the other form.</summary>
     public bool KeepsMembers { get; init; }
+
+    /// <summary>
+    /// <see cref="KeepsMembers"/> applies to writing only if the record names the other form, or after a value was read that the plain
+    /// form would not store completely. An update reads the value first, so it loses nothing.
+    /// </summary>
+    public bool KeepsPlainValues { get; init; }
+
+    private bool WritesAllMembers => KeepsMembers && (!KeepsPlainValues || recorded != JsonForm.Plain || _hasReadMoreThanPlain);
 
     public JsonNode? Write(object? value)
     {
         var type = value is null ? null : StoredType.Of(value.GetType());
-        var form = KeepsMembers && current == JsonForm.Plain && IsIncompleteIfPlain(value, type) ? JsonForm.Attributes : current;
+        var form = WritesAllMembers && current == JsonForm.Plain && IsIncompleteIfPlain(value, type) ? JsonForm.Attributes : current;
         var json = form.Write(value);
         var needsMarker = form != recorded && type is { DependsOnForm: true } or { HasUntypedParts: true };
         return needsMarker ? new JsonArray(Marker, form.Name, json) : json;
@@ -34,7 +44,7 @@ internal sealed class StoredJson(JsonForm current, JsonForm recorded)
             && marker.ToString().StartsWith(MarkerPrefix, StringComparison.Ordinal))
         {
             return marker.ToString() == Marker && JsonForm.Find(name?.ToString()) is { } form
-                ? form.Read<T>(value?.ToJsonString() ?? "null")
+                ? Observe(form, form.Read<T>(value?.ToJsonString() ?? "null"))
                 : throw new JsonException("a newer mgrp has stored the value; upgrade mgrp");
         }
 
@@ -66,7 +76,7 @@ internal sealed class StoredJson(JsonForm current, JsonForm recorded)
         Reading<T>? reading = null;
         try
         {
-            reading = new Reading<T>(form.Read<T>(json), IsExact: false);
+            reading = new Reading<T>(form, form.Read<T>(json), IsExact: false);
             var written = ResultText.Format(form.Write(reading.Value), "json");
             return JsonElement.DeepEquals(JsonElement.Parse(written), JsonElement.Parse(json))
                 ? reading with { IsExact = true, Dropped = 0 }
@@ -76,6 +86,30 @@ internal sealed class StoredJson(JsonForm current, JsonForm recorded)
         {
             return reading; // The module's converters and properties can throw anything.
         }
+    }
+
+    private static bool SurvivesPlainForm<T>(T? value)
+    {
+        try
+        {
+            var copy = JsonForm.Plain.Read<T>(ResultText.Format(JsonForm.Plain.Write(value), "json"));
+            return JsonNode.DeepEquals(JsonForm.Attributes.Write(value), JsonForm.Attributes.Write(copy));
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            return false; // The module's converters and properties can throw anything.
+        }
+    }
+
+    /// <summary>Notes whether storing a value that was just read would lose a part of it.</summary>
+    private T? Observe<T>(JsonForm form, T? value)
+    {
+        if (KeepsPlainValues && !WritesAllMembers && form != JsonForm.Plain && !SurvivesPlainForm(value))
+        {
+            _hasReadMoreThanPlain = true;
+        }
+
+        return value;
     }
 
     /// <summary>
@@ -95,7 +129,7 @@ internal sealed class StoredJson(JsonForm current, JsonForm recorded)
         var keepsMore = KeepsMembers && recorded == JsonForm.Plain && !looksPlain && other?.Dropped < expected?.Dropped;
         if ((other is { IsExact: true } || keepsMore ? other : expected) is { } reading)
         {
-            return reading.Value;
+            return Observe(reading.Form, reading.Value);
         }
 
         if (other is null)
@@ -104,10 +138,10 @@ internal sealed class StoredJson(JsonForm current, JsonForm recorded)
         }
 
         // The type has changed since the value was stored. The plain reader would hide a missing JsonRequired member.
-        return recorded == JsonForm.Plain ? other.Value : ModuleJson.ReadWithoutConverters<T>(json);
+        return recorded == JsonForm.Plain ? Observe(other.Form, other.Value) : ModuleJson.ReadWithoutConverters<T>(json);
     }
 
     /// <summary>A reading is exact if writing its value in the same form gives the stored JSON again.</summary>
     /// <remarks><c>Dropped</c> counts the stored names that are missing from that JSON.</remarks>
-    private sealed record Reading<T>(T? Value, bool IsExact, int Dropped = int.MaxValue);
+    private sealed record Reading<T>(JsonForm Form, T? Value, bool IsExact, int Dropped = int.MaxValue);
 }
