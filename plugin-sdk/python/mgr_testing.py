@@ -168,10 +168,11 @@ class FakeCluster:
             identity["limits"].update(manifest.limits)
             identity["documents"] = "private" if manifest.is_unrestricted else "shared"
         host = _host.Host(_Direct(self, manifest), identity)
+        host.rules = level_rules(folder)
         host.clock = lambda: self._scheduler.time
         _host.use(host)
         plugin = Plugin(name, folder, None if manifest is None else manifest.entry)
-        plugin.put_on_path(_SDK, level_rules(folder))
+        plugin.put_on_path(_SDK, host.rules)
         cls = plugin.find_class(plugin.load(), None)
         declared = Declarations(cls, name)
         host.options.declare(declared.options)

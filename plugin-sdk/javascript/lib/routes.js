@@ -147,11 +147,12 @@ function statusOf(errno) {
  * @param {string[]} rules Those of the module's level.
  */
 async function callRoute(handler, sent, mgr, signal, rules) {
+  const takesCommandResults = rules.includes('command_results');
   try {
     const result = await handler(requestOf(sent, signal, rules), mgr);
-    return responseOf(rules.includes('command_results') && isCommandResult(result) ? outputOf(result) : result);
+    return responseOf(takesCommandResults && isCommandResult(result) ? outputOf(result) : result);
   } catch (error) {
-    if (error instanceof RouteError || error instanceof CommandError) {
+    if (error instanceof RouteError || (takesCommandResults && error instanceof CommandError)) {
       const status = error instanceof RouteError ? error.status : statusOf(error.errno);
       return responseOf(new RouteResponse({ error: error.message }, { status }));
     }

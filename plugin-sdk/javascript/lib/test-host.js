@@ -8,7 +8,7 @@ const { Runner } = require('./runner.js');
 const { rowsAsObjects } = require('./table.js');
 const { ArgumentError, bindArguments } = require('./testing/arguments.js');
 const { serveRequest } = require('./testing/http.js');
-const { findDenial, readManifest } = require('./testing/manifest.js');
+const { findDenial, levelRules, readManifest } = require('./testing/manifest.js');
 const { isPgSelection, selectPgFields } = require('./testing/pg-selection.js');
 const { checkCall, checkedReply } = require('./testing/rules.js');
 const { readSnapshot } = require('./testing/snapshot.js');
@@ -85,7 +85,7 @@ class TestHost {
     return this.#logs;
   }
 
-  async initialize({ name, entry, fsid = '00000000-0000-0000-0000-000000000000', version = '16.2.15' }) {
+  async initialize({ name, entry, rules, fsid = '00000000-0000-0000-0000-000000000000', version = '16.2.15' }) {
     const release = RELEASES[parseInt(version, 10)] ?? 'unknown';
     const limits = { message_bytes: 16777216, reply_bytes: 16777216, concurrency: 8, metric_series: this.#manifest?.limits?.metric_series };
     this.#name = name;
@@ -93,7 +93,7 @@ class TestHost {
       protocol: 1, module: name, path: this.path, entry: entry ?? null, class: null, mgr_id: 'x',
       fsid, ceph_version: `ceph version ${version} (test) ${release} (stable)`, release,
       options: { log_level: 'debug', ...this.options }, store: copy(this.store), documents: 'shared',
-      limits, data_dir: this.path,
+      limits, rules, data_dir: this.path,
     }));
     const findOption = (option) => {
       const type = this.#declarations.options.find((declared) => declared.name === option)?.type;
@@ -303,6 +303,7 @@ async function createTestHost(definition, { name, entry, manifest: given, strict
   }
   await host.initialize({
     name: name ?? manifest?.name ?? 'test', entry: entry ?? manifest?.entry, fsid: header?.fsid, version: header?.ceph_version,
+    rules: levelRules(manifest ?? given, typeof definition === 'string' ? definition : undefined),
   });
   return host;
 }

@@ -2,7 +2,7 @@
 
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
-const { defineModule } = require('../index.js');
+const { CommandError, defineModule } = require('../index.js');
 const { createTestHost } = require('../testing.js');
 const { pluginFolder } = require('./fake-host.js');
 
@@ -84,4 +84,17 @@ test('A command with NaN or Infinity is not sent, because JSON would make it nul
     assert.deepEqual([retval, stderr], [-22, "the argument 'expire' of 'osd blocklist' must be a finite number"]);
   }
   assert.deepEqual(host.sentCommands, []);
+});
+
+test("A command's error in a route is a response only from level 0.9, also if the host is not strict", async (t) => {
+  const refusing = defineModule({ routes: { 'GET /x': { handler() { throw new CommandError('EBUSY', 'the job is running'); } } } });
+  const request = async (settings) => (await createTestHost(refusing, settings)).request('GET', '/x');
+  for (const settings of [{}, { manifest: {} }, { manifest: { level: '0.8' } }]) {
+    await assert.rejects(request(settings), /the job is running/);
+  }
+  const folder = pluginFolder(t, { 'plugin.json': '{"level": "0.9"}' });
+  for (const strict of [true, false]) {
+    const { status, json } = await request({ manifest: folder, strict });
+    assert.deepEqual([status, json], [409, { error: 'the job is running' }]);
+  }
 });

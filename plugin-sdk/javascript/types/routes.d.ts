@@ -35,7 +35,10 @@ export interface Route<S extends string, M> {
   desc?: string;
   /** What the client's key needs. The default is `r` for GET and `rw` for other methods. */
   perm?: 'r' | 'rw';
-  /** An exception other than a `RouteError` or `CommandError` gives status 500, and its stack trace goes to the module's log. */
+  /**
+   * A `RouteError` gives its status. From level 0.9, a `CommandError` gives the status for its errno value. Any other exception gives
+   * status 500, and its stack trace goes to the module's log.
+   */
   handler(request: RouteRequest<S>, mgr: M): RouteResponse | RouteBody | Promise<RouteResponse | RouteBody>;
 }
 

@@ -115,8 +115,9 @@ def route(method: str, path: str, *, perm: str | None = None) -> Callable[[_F], 
     """Serve the method under /api/v2/module/NAME/routes: `@route("GET", "/osds/{id}")`.
 
     The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, what a command returns, or any
-    other value as JSON. An `ErrorResponse` gives the status for its errno value. Any other exception gives status 500, and its traceback
-    goes to the module's log. `perm` is what the caller's key needs: by default "r" for GET, and "rw" for the other methods.
+    other value as JSON. From level 0.9, an `ErrorResponse` gives the status for its errno value. Any other exception gives status 500,
+    and its traceback goes to the module's log. `perm` is what the caller's key needs: by default "r" for GET, and "rw" for the other
+    methods.
     """
     verb = str(method).upper()
     if verb not in _METHODS:
@@ -203,7 +204,7 @@ class _Route(Handler):
         except _InvalidBody as error:
             result = Response(status=400, json={"error": str(error)})
         except Exception as error:
-            if (refusal := deliberate_error(error)) is None:
+            if "command_results" not in current().rules or (refusal := deliberate_error(error)) is None:
                 raise
             result = _error_response(*refusal)
         return _to_response(result).to_wire()

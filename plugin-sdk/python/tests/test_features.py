@@ -214,6 +214,26 @@ class Routes(ModuleTest):
         self.assertEqual((403, {"error": "confirm it"}), (refusal.status, refusal.json()))
         self.assertEqual("/typed", module.route("GET", "/typed").text)
 
+    def test_a_commands_error_is_a_response_only_from_level_0_9(self):
+        body = """
+    @route("GET", "/refuse")
+    def refuse(self):
+        from object_format import ErrorResponse
+        raise ErrorResponse("no such tenant", -2)
+
+    @route("GET", "/busy")
+    def busy(self):
+        from mgrp_runtime.errors import CallRefused
+        raise CallRefused("the job is running", 16)
+"""
+        module = self.load(body, '{"level": "0.8"}')
+        for path, message in (("/refuse", "no such tenant"), ("/busy", "the job is running")):
+            with self.assertRaisesRegex(Exception, message):
+                module.route("GET", path)
+
+        module = self.load(body, '{"level": "0.9"}')
+        self.assertEqual([404, 409], [module.route("GET", path).status for path in ("/refuse", "/busy")])
+
     def test_a_malformed_command_result_is_the_handlers_failure_from_level_0_9(self):
         module = self.load("""
     @route("GET", "/result")

@@ -24,7 +24,9 @@ const FLAG_OF_CALL = {
   call_route: ['call_routes', 'call the routes of modules'],
 };
 
-/** @typedef {{name?: string, entry?: string, capabilities?: Record<string, any>, limits?: Record<string, number>}} Manifest */
+/**
+ * @typedef {{name?: string, entry?: string, level?: string, capabilities?: Record<string, any>, limits?: Record<string, number>}} Manifest
+ */
 /** @typedef {{what: string, add: string}} Denial */
 
 /**
@@ -49,6 +51,22 @@ function readManifest(given, folder) {
   } catch (error) {
     throw new Error(`cannot read the manifest ${file}: ${/** @type {Error} */ (error).message}`, { cause: error });
   }
+}
+
+/**
+ * The rules of the manifest's level that the test host applies. It takes the parameters of `readManifest`.
+ * @param {string | URL | Manifest | undefined} given @param {string | undefined} folder
+ * @returns {string[]}
+ */
+function levelRules(given, folder) {
+  let level;
+  try {
+    level = readManifest(given, folder).manifest.level;
+  } catch {
+    return []; // Only a strict test needs a valid manifest.
+  }
+  const [major, minor] = String(level).split('.').map(Number);
+  return major > 0 || minor >= 9 ? ['command_results'] : [];
 }
 
 /** The nearest directory with a manifest, above the test file or else above the working directory. */
@@ -114,4 +132,4 @@ function findDenial(capabilities, module, method, params) {
   }
 }
 
-module.exports = { readManifest, findDenial };
+module.exports = { readManifest, levelRules, findDenial };
