@@ -318,8 +318,7 @@ class Runner {
     try {
       return { value: await this.#handlerOf(methods[method], method)(args, this.#mgr, { caller, kwargs, signal }) ?? null };
     } catch (error) {
-      // Without a trace, the manager does not count the error as a failure.
-      throw error instanceof CommandError ? new RpcError(-32000, summary(error), { errno: error.errno }) : moduleFault(error);
+      throw moduleFault(error, error instanceof CommandError ? { deliberate: true } : {});
     }
   }
 

@@ -374,7 +374,7 @@ class Runner:
                 return transfer.pack_result(method(*args, **kwargs))
             except Exception as e:
                 if deliberate_error(e):  # With its own errno, the caller could take it for a missing or starting module.
-                    raise ProtocolFailure(describe(e), errno=-errno.EINVAL) from None
+                    raise ProtocolFailure(describe(e), errno=-errno.EINVAL, traceback=trimmed_traceback(e), deliberate=True) from None
                 raise
 
         self._work(self._remotes, number, job)

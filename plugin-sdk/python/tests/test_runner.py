@@ -403,7 +403,9 @@ class Module(MgrModule):
 """)
         for number in (-2, -11, -95):  # The caller would raise ImportError, call again, or raise NameError.
             answer = runner.wait_answer(runner.begin("remote", {"caller": "o", "method": "refuse", "args": [number], "kwargs": {}}))
-            self.assertEqual((answer["error"]["message"], answer["error"]["data"]), ("ErrorResponse: no such pool", {"errno": -22}))
+            data = answer["error"]["data"]
+            self.assertIn("in refuse", data.pop("traceback"))
+            self.assertEqual((answer["error"]["message"], data), ("ErrorResponse: no such pool", {"errno": -22, "deliberate": True}))
 
     def test_a_remote_answer_over_the_limit_is_an_error(self):
         runner = self.start(limits={"message_bytes": 100000})

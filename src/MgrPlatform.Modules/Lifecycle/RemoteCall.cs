@@ -30,7 +30,7 @@ internal static class RemoteCall
         catch (ModuleCallException error)
         {
             // An error without a trace is deliberate, or the caller's mistake.
-            if (error.Traceback is not null)
+            if (error.Traceback is not null && !RpcErrors.IsDeliberate(error))
             {
                 run.Failures.Report(handler, error.Message, error.Traceback);
             }

@@ -121,6 +121,37 @@ public sealed partial class HandlerContractTests
         Assert.Equal(latin1, await host.CallAsync("post 4BF6 text/plain;charset=iso-8859-1", "text"));
     }
 
+    [Theory]
+    [InlineData("handlers_py", null)]
+    [InlineData("handlers_js", "node")]
+    [InlineData("handlers_js", "jint")]
+    public async Task A_commands_error_in_a_route_of_level_0_8_is_a_failure_that_only_the_log_explains(string module, string? engine)
+    {
+        await using var host = await HandlerHost.StartAsync(module, engine, level: "0.8");
+        await host.SelectAsync("refuse");
+
+        var reply = await host.CallAsync("route", "refuse");
+
+        Assert.True(Matches(RouteFailed, reply), reply);
+        Assert.Equal(1, host.Status.Failures);
+        Assert.Contains(host.Log.Tail(ModuleLog.KeptLines), static line => line.Text.Contains("no such tenant", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("handlers_py", null)]
+    [InlineData("handlers_js", "node")]
+    [InlineData("handlers_js", "jint")]
+    public async Task The_caller_of_a_scripts_method_gets_the_traceback_of_a_refusal(string module, string? engine)
+    {
+        await using var host = await HandlerHost.StartAsync(module, engine);
+        await host.SelectAsync("refuse");
+
+        var error = await Assert.ThrowsAsync<PluginSdk.ModuleCallException>(host.CallMethodAsync);
+
+        Assert.Matches(StackFrame(), error.Traceback);
+        Assert.Equal(0, host.Status.Failures);
+    }
+
     [Fact]
     public async Task A_caller_that_repeats_a_failing_command_cannot_fill_the_log()
     {

@@ -78,6 +78,19 @@ internal sealed class HandlerHost(TestModuleHost test, string module, HandlerHos
         return await call;
     }
 
+    public Task<JsonElement> CallMethodAsync()
+    {
+        return Agent.RemoteAsync("ask", WriteCall, Token);
+
+        static void WriteCall(Utf8JsonWriter writer)
+        {
+            foreach (var member in JsonElement.Parse("""{"caller": "a", "method": "ask", "args": [], "kwargs": {}}""").EnumerateObject())
+            {
+                member.WriteTo(writer);
+            }
+        }
+    }
+
     public ValueTask DisposeAsync() => test.DisposeAsync();
 
     private static string Show(CommandResult result) => $"{result.Code} {result.OutputText}{result.Status}";
@@ -152,19 +165,11 @@ internal sealed class HandlerHost(TestModuleHost test, string module, HandlerHos
     {
         try
         {
-            return $"0 {(await Agent.RemoteAsync("ask", WriteCall, Token)).GetProperty("value")}";
+            return $"0 {(await CallMethodAsync()).GetProperty("value")}";
         }
         catch (ModuleCallException error)
         {
             return $"{error.Errno} {error.Message}";
-        }
-
-        static void WriteCall(Utf8JsonWriter writer)
-        {
-            foreach (var member in JsonElement.Parse("""{"caller": "a", "method": "ask", "args": [], "kwargs": {}}""").EnumerateObject())
-            {
-                member.WriteTo(writer);
-            }
         }
     }
 

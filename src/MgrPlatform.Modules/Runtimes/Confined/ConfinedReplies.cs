@@ -71,7 +71,9 @@ internal static class ConfinedReplies
             }
 
             var traceback = error.Traceback is null ? null : $"{error.Traceback.TrimEnd()}\n{advice}";
-            throw new ModuleCallException(error.Errno, $"{error.Message}; {advice}", traceback) { File = error.File, Line = error.Line };
+            throw RpcErrors.Mark(
+                new ModuleCallException(error.Errno, $"{error.Message}; {advice}", traceback) { File = error.File, Line = error.Line },
+                RpcErrors.IsDeliberate(error));
         }
 
         if (method == "remote")

@@ -6,6 +6,21 @@ namespace MgrPlatform.Modules.Runtimes.Rpc;
 /// <summary>The member <c>error</c> of a response (plugin-sdk/protocol, 1.1).</summary>
 internal static class RpcErrors
 {
+    private const string Deliberate = "deliberate";
+
+    /// <summary>The module raised the error to refuse a call, so it is not a failure even if it has a traceback.</summary>
+    public static bool IsDeliberate(ModuleCallException error) => error.Data.Contains(Deliberate);
+
+    public static ModuleCallException Mark(ModuleCallException error, bool isDeliberate)
+    {
+        if (isDeliberate)
+        {
+            error.Data[Deliberate] = true;
+        }
+
+        return error;
+    }
+
     public static void Write(Utf8JsonWriter writer, int code, string message, int errno, string? traceback)
     {
         writer.WriteStartObject();
@@ -39,6 +54,7 @@ internal static class RpcErrors
             : "no reason given";
         int? errno = null;
         string? traceback = null;
+        var isDeliberate = false;
         if (error.TryGetProperty("data", out var data) && data.ValueKind == JsonValueKind.Object)
         {
             errno = data.TryGetProperty("errno", out var errnoValue) && errnoValue.ValueKind == JsonValueKind.Number
@@ -46,6 +62,7 @@ internal static class RpcErrors
             traceback = data.TryGetProperty("traceback", out var trace) && trace.ValueKind == JsonValueKind.String
                 ? trace.GetString()
                 : null;
+            isDeliberate = data.TryGetProperty(Deliberate, out var deliberate) && deliberate.ValueKind == JsonValueKind.True;
             if (data.TryGetProperty("file", out var file) && file.ValueKind == JsonValueKind.String)
             {
                 var line = data.TryGetProperty("line", out var lineValue) && lineValue.ValueKind == JsonValueKind.Number
@@ -55,6 +72,6 @@ internal static class RpcErrors
             }
         }
 
-        return RpcException.FromError(code, text, errno, traceback);
+        return Mark(RpcException.FromError(code, text, errno, traceback), isDeliberate);
     }
 }
