@@ -69,8 +69,10 @@ public sealed partial class HandlerContractTests
 
         new("method", "throw", "-22 *it broke*", Outcome.Exception),
         new("method", "hang", "-110 module '*' did not respond within 4321 s", Outcome.Timeout),
-        new("method", "refuse", "-2 *no such tenant"),
         new("method", "text", "0 hello"),
+
+        // A Python caller would take ENOENT for a missing module.
+        new("method", "refuse", "-2 *no such tenant", PythonReply: "-22 ErrorResponse: no such tenant"),
 
         // These have neither a reply nor a timeout.
         new("notification", "throw", "", Outcome.Exception),
@@ -99,7 +101,8 @@ public sealed partial class HandlerContractTests
 
         foreach (var row in Table)
         {
-            mistakes.AddRange((await FindMistakesAsync(host, row)).Select(mistake => $"{row.Kind}, {row.Case}: {mistake}"));
+            var expected = module == "handlers_py" ? row with { Reply = row.PythonReply ?? row.Reply } : row;
+            mistakes.AddRange((await FindMistakesAsync(host, expected)).Select(mistake => $"{row.Kind}, {row.Case}: {mistake}"));
         }
 
         Assert.True(mistakes.Count == 0, string.Join('\n', mistakes));
@@ -222,5 +225,5 @@ public sealed partial class HandlerContractTests
 
     /// <param name="Case">What the module's handlers do.</param>
     /// <param name="Reply">The return code or HTTP status, and the output. An asterisk matches any text.</param>
-    private sealed record Row(string Kind, string Case, string Reply, Outcome Outcome = Outcome.NoFailure);
+    private sealed record Row(string Kind, string Case, string Reply, Outcome Outcome = Outcome.NoFailure, string? PythonReply = null);
 }
