@@ -62,7 +62,12 @@ internal sealed class OperationSimulator
     public void Wait(WaitGoal goal, Step step, bool hasFreshReports = false)
     {
         FinishReboots();
-        step.Meanings.Add($"wait for {goal.Description}");
+        var meaning = $"wait for {goal.Description}";
+        if (step.Meanings.LastOrDefault() != meaning)
+        {
+            step.Meanings.Add(meaning);
+        }
+
         step.TakesTime = true;
         step.Add(Waits.Wait(goal, hasFreshReports));
     }

@@ -54,6 +54,14 @@ public sealed class RunbookTests
         Assert.True(assessment.IsComplete);
     }
 
+    [Fact]
+    public void A_drain_that_never_finishes_is_described_once()
+    {
+        var assessment = Assess("ceph osd set nobackfill; remove osd.3");
+
+        Assert.Equal(["drain and remove osd.3", "wait for the drain to finish"], assessment.Steps[^1].Meanings);
+    }
+
     [Theory]
     [InlineData($"osd out 3; {Emptied}; systemctl stop ceph-osd@3; auth del osd.3; osd purge 3")]
     [InlineData($"stop osd.3; {Emptied}; osd destroy 3; ceph-volume lvm create --osd-id 3 --data $DISK")]
