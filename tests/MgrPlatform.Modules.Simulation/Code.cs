@@ -44,7 +44,8 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
 {
     public const string OptionName = "limit";
 
-    private const string ReleasedLevel = "0.8";
+    private const string ImmediateLevel = "0.7";
+    private const string DeferringLevel = "0.8";
     private const string ExclusiveLevel = "0.9";
 
     public string Standby { get; init; } = "cold";
@@ -77,10 +78,16 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
 
     public bool NeedsDisk => Has(Traits.Package | Traits.WritesFileWhileLoading | Traits.WritesFileInServe);
 
-    public bool HasReleasedLevel => Level == ReleasedLevel;
+    public bool HasReleasedLevel => Level != ExclusiveLevel;
 
-    /// <summary>As in mgrp 0.7, the changes of its constructor are made while the old run still runs.</summary>
+    /// <summary>As in mgrp 0.7, the commands of its constructor are sent while the old run still runs.</summary>
     public bool MayOverlapWhileLoading => HasReleasedLevel && !HasStoreVersion;
+
+    /// <summary>As in mgrp 0.8, the writes of its constructor return at once, and are stored after the old run has exited.</summary>
+    public bool DefersWrites => Level == DeferringLevel || (HasReleasedLevel && HasStoreVersion);
+
+    /// <summary>Its migration step also changes the cluster, which no copy of the store undoes.</summary>
+    public bool SendsWhileMigrating => Has(Traits.MigratesStore) && Version % 3 == 0;
 
     public bool Has(Traits any) => (Traits & any) != 0;
 
@@ -97,7 +104,9 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
         return new Code(Name, Traits, version)
         {
             Standby = Has(Traits.ChangesStandbyMode) ? world.AnyOf("warm", "warm", "cold", "serve") : Standby,
-            Level = needsLevel ? ExclusiveLevel : world.AnyOf(ReleasedLevel, ExclusiveLevel),
+            Level = needsLevel
+                ? world.AnyOf(DeferringLevel, ExclusiveLevel)
+                : world.AnyOf(ImmediateLevel, DeferringLevel, ExclusiveLevel, ExclusiveLevel),
             StoreVersion = storeVersion,
             HasStoreVersion = hasStoreVersion,
             Migration = migrates && world.OneIn(4) ? Migration.IsSlow : Migration.Works,
@@ -139,6 +148,12 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
 
     private byte[] WriteManifest()
     {
+        var capabilities = new JsonObject
+        {
+            ["store"] = new JsonArray("*"),
+            ["commands"] = Has(Traits.SendsWhileLoading | Traits.HasWork) || SendsWhileMigrating ? new JsonArray("osd set") : [],
+            ["rados"] = Has(Traits.WaitsForStorage | Traits.ThrowsWithoutStorage),
+        };
         var manifest = new JsonObject
         {
             ["name"] = Name,
@@ -147,7 +162,7 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
             ["level"] = Level,
             ["standby"] = Standby,
             ["keep_ports"] = KeepsPorts,
-            ["capabilities"] = JsonNode.Parse("""{"store": ["*"], "commands": ["osd set"], "rados": true}"""),
+            ["capabilities"] = capabilities,
             ["limits"] = new JsonObject { ["concurrency"] = 1 },
         };
         if (HasStoreVersion)

@@ -36,9 +36,9 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
     }
 
     /// <summary>A run has started its work, or the host has passed one of its changes on. The monitors refuse a replaced term.</summary>
-    public void Acted(SimulatedRunner run)
+    public void Acted(SimulatedRunner run, bool isWrite = false)
     {
-        if (run.IsLoading && run.Code.MayOverlapWhileLoading)
+        if (run.IsLoading && run.Code.MayOverlapWhileLoading && !(isWrite && run.Code.DefersWrites))
         {
             Count("changes of constructors at a released level");
             return;
@@ -53,6 +53,7 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
     public void Started(SimulatedRunner run)
     {
         Acted(run);
+        Require(run.DeferredWrites.IsSubsetOf(run.StoredWrites), "a run starts without the writes of its constructor", run);
         var name = run.Code.Name;
         var unfenced = run.Term.Clients.FirstOrDefault(other => other.Code.Name == name && other.HasStarted);
         Require(unfenced is null, "a run starts before its predecessor is blocklisted", run);

@@ -9,6 +9,7 @@ internal sealed class Operator(World world)
     private readonly Dictionary<string, int> _packageCommands = [];
     private readonly HashSet<string> _purging = [];
     private readonly List<string> _restoring = [];
+    private readonly List<string> _rollingBack = [];
     private readonly Dictionary<string, byte[]> _exports = [];
 
     /// <summary>The requests that must end.</summary>
@@ -18,6 +19,8 @@ internal sealed class Operator(World world)
     public int CommandsFor(string module) => _packageCommands.GetValueOrDefault(module);
 
     public bool IsPurging(string module) => _purging.Contains(module);
+
+    public bool IsRollingBack(string module) => _rollingBack.Contains(module);
 
     public bool IsRestoring(string module) => _restoring.Contains(module);
 
@@ -140,7 +143,9 @@ internal sealed class Operator(World world)
             _restoring.Add(module);
         }
 
+        _rollingBack.Add(module);
         await ChangePackageAsync(module, command);
+        _rollingBack.Remove(module);
         if (restoresData)
         {
             _restoring.Remove(module);

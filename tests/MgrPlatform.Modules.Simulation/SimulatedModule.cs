@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Rpc;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Simulation;
@@ -233,11 +234,14 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
 
         if (Code.Has(Traits.SendsWhileLoading))
         {
-            await run.CallHostAsync("send_command", new { cmd = new { prefix = "osd set", key = "noout", sender = $"@{run.Id}" } });
+            await SendCommandAsync();
         }
 
         _count = Read($"count.{Layout}") ?? 0;
     }
+
+    private Task<RpcReply> SendCommandAsync() =>
+        run.CallHostAsync("send_command", new { cmd = new { prefix = "osd set", key = "noout", sender = $"@{run.Id}" } });
 
     private async Task CountAsync()
     {
@@ -284,6 +288,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
     private async Task MigrateAsync()
     {
         world.Upgrades.NoteActivity();
+        await (Code.SendsWhileMigrating ? SendCommandAsync() : Task.CompletedTask);
         await (Code.Migration == Migration.FailsAtOnce ? Task.CompletedTask : ConvertAsync());
         for (var row = 0; Code.Migration == Migration.IsSlow && row < SlowMigrationRows; row++)
         {

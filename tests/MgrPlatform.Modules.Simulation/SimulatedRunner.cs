@@ -46,6 +46,9 @@ internal sealed class SimulatedRunner : IRunner
     /// <summary>Its writes that the monitors have committed.</summary>
     public HashSet<(string Key, string? Value)> StoredWrites { get; } = [];
 
+    /// <summary>The writes of its constructor that have returned without being stored yet.</summary>
+    public HashSet<(string Key, string? Value)> DeferredWrites { get; } = [];
+
     public bool IsMigrating { get; set; }
 
     public bool IsInStep { get; set; }
@@ -94,6 +97,13 @@ internal sealed class SimulatedRunner : IRunner
         }
 
         var isStored = StoredWrites.Contains((write.Key, value));
+        if (IsLoading && Code.DefersWrites && !isStored && !isDiscarded)
+        {
+            _world.History.Count("deferred writes");
+            DeferredWrites.Add((write.Key, value));
+            return;
+        }
+
         _world.History.Require(isStored != isDiscarded, "a write returns that is not stored", $"{key} of {this}");
     }
 

@@ -114,7 +114,7 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
         if (run is not null)
         {
             RequestedWrites.RemoveAt(index);
-            world.History.Acted(run);
+            world.History.Acted(run, isWrite: true);
         }
         else
         {
@@ -154,7 +154,7 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
         if ((string?)command["prefix"] == "osd set")
         {
             var run = RunAfter('@', (string?)command["sender"]);
-            world.History.Count(run.IsLoading ? "commands of constructors" : "commands of jobs");
+            world.History.Count(run.IsLoading ? "commands of constructors" : "commands of jobs and migrations");
             world.History.Acted(run);
         }
 

@@ -55,6 +55,7 @@ internal sealed class Upgrades(World world)
         if (old?.Watch is not null && record.Watch is null)
         {
             CheckWatchResult(code, isKept: old.Current.Version == record.Current.Version);
+            CheckUndoneMigration(world.Versions[old.Current.Version], code);
         }
     }
 
@@ -84,7 +85,23 @@ internal sealed class Upgrades(World world)
         if (isKept && !_untested.Contains(code.Name))
         {
             world.History.Require(!code.IsBroken, "a watched upgrade keeps code that does not load", code.Version);
-            world.History.Require(!IsMigrationDue(code), "a failed migration leaves the module down", $"{code.Name} {code.Version}");
+            var from = StoreVersionRecord.Records.Find(world.Monitors.Store, code.Name).Value?.MigratingFrom;
+            var mayStay = code.HasReleasedLevel && world.History.Runs.Exists(
+                run => run.Code.Name == code.Name && run.Code.SendsWhileMigrating && run.Code.StoreVersion > from);
+            world.History.Require(
+                !IsMigrationDue(code) || mayStay, "a failed migration leaves the module down", $"{code.Name} {code.Version}");
+        }
+    }
+
+    private void CheckUndoneMigration(Code watched, Code next)
+    {
+        var record = StoreVersionRecord.Records.Find(world.Monitors.Store, watched.Name).Value;
+        if (watched is { HasReleasedLevel: true, SendsWhileMigrating: true } && record is { MigratingFrom: not null }
+            && record.Version == watched.StoreVersion && !world.Operator.IsRollingBack(watched.Name))
+        {
+            world.History.Count("failed migrations that have changed the cluster");
+            world.History.Require(
+                next.StoreVersion >= record.Version, "a migration that has changed the cluster is undone", watched.Version);
         }
     }
 }
