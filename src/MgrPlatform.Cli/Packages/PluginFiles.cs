@@ -55,7 +55,8 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         if (plugin.Manifest?.Level is not null || plugin.IsPartOfCeph)
         {
             var packed = Path.Combine(Scratch, "packed.json");
-            PackedManifest.Write(manifest, plugin.Level.PackedField(plugin.Language, isNewBuild: project is not null), packed);
+            var record = plugin.Level.PackedField(plugin.Language, isNewBuild: project is not null);
+            PackedManifest.Write(manifest, record, plugin.Level.MustEndManifest, packed);
             manifest = packed;
         }
 

@@ -114,8 +114,10 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             throw TooLarge(-Errno.TooLong, key, value);
         }
 
+        var isOfConstructor = caller.Changes.Phase == RunPhase.Loading;
+
         // A default in the new format would look like converted data to the migration. The constructor runs again after that.
-        if (caller.Changes.Phase == RunPhase.Loading && StoreVersionRecord.FindMigration(env.Backend.Store, caller.Plugin) is not null)
+        if (isOfConstructor && StoreVersionRecord.FindMigration(env.Backend.Store, caller.Plugin) is not null)
         {
             DropBeforeMigration(caller, key);
             return CallPlan.Reply(default);
@@ -129,7 +131,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
                 caller.Agent.Runs.Failures.Written.Add(caller.Plugin.Folder, key);
             }
 
-            if (caller.Changes.ActsAtOnce)
+            if (isOfConstructor)
             {
                 caller.LoadedState?.NoteOwnKey(stored, value);
             }
@@ -144,7 +146,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             }
         }
 
-        return new CallPlan.OwnWrite(WriteAsync);
+        return new CallPlan.OwnWrite(WriteAsync, value?.Length ?? 0);
     }
 
     /// <summary>Modules below level 0.9 rely on such a write being dropped. The others get an error, because it is not stored.</summary>
@@ -186,10 +188,11 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         {
             // Like its store, these are the module's own state: 'balancer on' must work in observe mode.
             var isLoading = caller.Agent.Current?.Number != caller.Run;
+            var isOfConstructor = caller.Changes.Phase == RunPhase.Loading;
             var stored = value;
             async Task WriteAsync()
             {
-                if (caller.Changes.ActsAtOnce && !localized)
+                if (isOfConstructor && !localized)
                 {
                     caller.LoadedState?.NoteOwnOption(StoreKey.Of(module, name), value);
                 }
@@ -202,7 +205,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             }
 
             var result = new RpcReply(writer => writer.WriteString("value", stored));
-            return new CallPlan.OwnWrite(WriteAsync, result);
+            return new CallPlan.OwnWrite(WriteAsync, name.Length + (value?.Length ?? 0), result);
         }
 
         async Task<CommandResult> SendAsync()

@@ -13,7 +13,7 @@ public static class LevelAdvice
         LevelRule.StrictChecks, LevelRule.PackSkipsLeftovers, LevelRule.LinkedDataReloads, LevelRule.LibrariesFirst,
         LevelRule.JsonAttributes, LevelRule.ValidationAttributes, LevelRule.StrictCommandArguments,
         LevelRule.RequestBinding, LevelRule.CheckedConventions, LevelRule.LostCommands, LevelRule.CompleteStoredValues,
-        LevelRule.CommandResults, LevelRule.RequestCharset, LevelRule.SdkMgrModule,
+        LevelRule.CommandResults, LevelRule.RequestCharset, LevelRule.SdkMgrModule, LevelRule.DeferredWrites,
     ];
 
     /// <returns>A warning with the line to add, if the manifest names no level.</returns>

@@ -30,6 +30,9 @@ public static class LevelRule
     /// <summary>`check` and `pack` fail for a mistake that drops a command, such as a decorator without parentheses.</summary>
     public const string LostCommands = "lost_commands";
 
+    /// <summary>A constructor's writes are stored after the old code has exited, or dropped with its load.</summary>
+    public const string DeferredWrites = "deferred_writes";
+
     /// <summary>A project runs from the output of `dotnet publish`, which `pack` ships. That is its `PluginPath`.</summary>
     public const string PublishedFiles = "published_files";
 

@@ -127,6 +127,7 @@ public static partial class ManifestReader
                 Engine = engine,
                 Level = ModuleLevel.Read(root, _problems),
                 HasLevelField = root.TryGetProperty(ModuleLevel.Field, out _),
+                BeginsWithLevelRecord = root.EnumerateObject().Take(1).Any(static field => field.NameEquals(ModuleLevel.SchemaField)),
                 StoreVersion = Integer(root, "store_version", 1, int.MaxValue, 1, path: ""),
                 HasStoreVersion = root.TryGetProperty("store_version", out _),
                 KeepsPorts = Flag(root, "keep_ports", path: ""),

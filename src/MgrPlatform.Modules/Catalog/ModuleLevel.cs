@@ -23,7 +23,16 @@ public sealed record ModuleLevel(string Name, string Reason, bool IsAssumed)
     /// </summary>
     public bool KeepsPlainValues { get; private init; }
 
-    public IEnumerable<string> Rules => LevelChoice.RulesFor(Name, IsAssumed);
+    public IEnumerable<string> Rules => LevelChoice.RulesFor(Name, IsAssumed).Union(NeedsDeferredWrites ? [LevelRule.DeferredWrites] : []);
+
+    /// <summary>
+    /// A package records a script's level 0.8 as 0.7, in the first field of its manifest, and mgrp 0.8.0 did the same for level 0.7. The
+    /// record of a real 0.7 therefore goes last. Older managers would refuse or misread any other mark.
+    /// </summary>
+    public bool MustEndManifest => Name == LevelChoice.LastWithoutField && !NeedsDeferredWrites;
+
+    /// <summary>Whatever the level's name is, the manifest shows that the module may have been written for mgrp 0.8.</summary>
+    private bool NeedsDeferredWrites { get; init; }
 
     /// <param name="assembly">The path of a .NET module's assembly, which need not exist.</param>
     /// <param name="kept">The level of the code that this code replaces.</param>
@@ -33,7 +42,12 @@ public sealed record ModuleLevel(string Name, string Reason, bool IsAssumed)
 
         // 'pack' of mgrp 0.8.0 also recorded a level that it had only assumed.
         var isDoubtful = manifest is { Language: PluginLanguage.DotNet, Level: LevelChoice.First, HasLevelField: false };
-        return new ModuleLevel(choice.Name, choice.Reason, choice.IsAssumed || isDoubtful) { KeepsPlainValues = isDoubtful };
+        var isLowered = manifest is { Level: LevelChoice.LastWithoutField, HasLevelField: false, BeginsWithLevelRecord: true };
+        return new ModuleLevel(choice.Name, choice.Reason, choice.IsAssumed || isDoubtful)
+        {
+            KeepsPlainValues = isDoubtful,
+            NeedsDeferredWrites = manifest is { HasStoreVersion: true } || (isLowered && manifest!.Language != PluginLanguage.DotNet),
+        };
     }
 
     internal static ModuleLevel In(string folder, PluginManifest manifest, string? kept = null) =>
@@ -48,8 +62,8 @@ public sealed record ModuleLevel(string Name, string Reason, bool IsAssumed)
     /// </summary>
     public (string Name, string Value) PackedField(PluginLanguage language, bool isNewBuild)
     {
-        // Only the author's tools enforce LostCommands, so it needs no newer manager.
-        var names = LevelChoice.RulesOf(Name).Except([LevelRule.LostCommands]);
+        // Only the author's tools enforce LostCommands, so it needs no newer manager. The record's position shows DeferredWrites.
+        var names = LevelChoice.RulesOf(Name).Except([LevelRule.LostCommands, LevelRule.DeferredWrites]);
         var rules = LevelTable.Rules.Where(rule => names.Contains(rule.Name) && AppliesTo(rule.Language, language));
         var level = rules.Select(static rule => rule.Level).LastOrDefault(LevelChoice.First);
         var suitsOldManagers = !isNewBuild && level is LevelChoice.First or LevelChoice.LastWithoutField;

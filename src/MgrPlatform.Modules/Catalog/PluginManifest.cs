@@ -38,6 +38,9 @@ public sealed record PluginManifest(
     /// <summary>False if <see cref="Level"/> comes from the record that <c>pack</c> writes for older managers.</summary>
     public bool HasLevelField { get; init; }
 
+    /// <summary>That record is the first field. See <see cref="ModuleLevel.MustEndManifest"/>.</summary>
+    public bool BeginsWithLevelRecord { get; init; }
+
     /// <summary>The version of the stored data that this code reads and writes.</summary>
     public int StoreVersion { get; init; } = 1;
 

@@ -134,6 +134,22 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
 
         // If the run is stopped before it opens, this shows whether the migration has outdated what its constructor has read.
         calls.LoadedState ??= new LoadedState(agent.Name, shared.Env.Backend, () => agent.OptionsFor(run.Plugin));
+        try
+        {
+            await UntilExitAsync(run, calls.Changes.StoreDeferredAsync());
+        }
+        catch (Exception error) when (error is ModuleCallException or Commands.CommandException)
+        {
+            // The next constructor has no predecessor, so it gets the error itself and can handle it.
+            return LoadAgain(run, $"a write of its constructor was not stored: {error.Message}");
+        }
+
+        // The package can have been replaced while those writes were stored.
+        if (shared.Launcher.FindVeto(run.Plugin) is { } veto)
+        {
+            return LoadAgain(run, veto);
+        }
+
         calls.Changes.GiveTurn();
         var migration = _migration.RunIfDueAsync(run);
         await UntilExitAsync(run, migration);
@@ -192,7 +208,8 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
             return false;
         }
 
-        await HandOver.ImportAsync(run);
-        return true;
+        // What it has in memory can depend on writes of its constructor that are never stored.
+        var hasState = await HandOver.ImportAsync(run);
+        return hasState || !changes.HasDeferredWrites || reason == ShutdownReason.Disable;
     }
 }

@@ -11,15 +11,21 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// </summary>
 /// <remarks>
 /// A change simply waits for the run's turn, except in a constructor: the predecessor is stopped only after that has returned. Such a load
-/// is therefore given up, and repeated after the predecessor's exit.
+/// is therefore given up, and repeated after the predecessor's exit. Older levels have <see cref="MayOverlap"/> and
+/// <see cref="DefersWrites"/> instead.
 /// </remarks>
 internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor = false)
 {
+    private const long MaxDeferredSize = 32 << 20;
+    private const int SizeOfEntry = 1024;
+
     private readonly Lock _lock = new();
+    private readonly Queue<Func<Task>> _deferred = [];
 
     // The connection's limit on requests in progress bounds this queue.
     private readonly Queue<TaskCompletionSource> _waiting = [];
     private bool _hasTurn = !hasPredecessor;
+    private long _deferredSize;
     private volatile bool _isOutdated;
     private int _writes;
     private volatile RunPhase _phase;
@@ -37,6 +43,20 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
 
     /// <summary>Below level 0.9, a constructor acts at once, because such modules expect the old code to survive a failed load.</summary>
     public bool MayOverlap { get; init; }
+
+    /// <summary>A constructor's write returns at once, and is stored in the run's turn. This outranks <see cref="MayOverlap"/>.</summary>
+    public bool DefersWrites { get; init; }
+
+    public bool HasDeferredWrites
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _deferred.Count > 0;
+            }
+        }
+    }
 
     /// <summary>Its changes need not wait for its turn.</summary>
     public bool ActsAtOnce => MayOverlap && _phase == RunPhase.Loading;
@@ -74,10 +94,16 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
 
     /// <summary>Makes a write to the module's own store or options.</summary>
     /// <param name="write">It must not be cancellable, because the next run needs to know when it is over.</param>
-    public async Task WriteAsync(Func<Task> write, CancellationToken cancellationToken)
+    /// <param name="size">In characters.</param>
+    public async Task WriteAsync(Func<Task> write, int size, CancellationToken cancellationToken)
     {
+        if (TryDefer(write, size))
+        {
+            return;
+        }
+
         // During an outage the wait fails at once, where the write would hang until the load times out.
-        if (!ActsAtOnce || !CanReachMonitors())
+        if (!ActsAtOnce || DefersWrites || !CanReachMonitors())
         {
             await WaitForTurnAsync("writes to its store or options", cancellationToken);
         }
@@ -131,12 +157,49 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
         await turn.Task.WaitAsync(cancellationToken);
     }
 
+    /// <summary>Stores the constructor's writes in their order. After a failure, it is as if the constructor had crashed there.</summary>
+    public async Task StoreDeferredAsync()
+    {
+        while (TakeDeferred() is { } write)
+        {
+            await agent.Writes.RunAsync(write);
+        }
+    }
+
     /// <summary>Lets the changes that wait, and all later ones, proceed.</summary>
     public void GiveTurn()
     {
         while (TakeWaiter() is { } waiter)
         {
             waiter.SetResult();
+        }
+    }
+
+    private bool TryDefer(Func<Task> write, int size)
+    {
+        lock (_lock)
+        {
+            if (!DefersWrites || _hasTurn || _phase != RunPhase.Loading || !CanReachMonitors())
+            {
+                return false;
+            }
+
+            _deferredSize += size + SizeOfEntry;
+            if (_deferredSize > MaxDeferredSize)
+            {
+                return false;
+            }
+
+            _deferred.Enqueue(write);
+            return true;
+        }
+    }
+
+    private Func<Task>? TakeDeferred()
+    {
+        lock (_lock)
+        {
+            return !IsStopped && _deferred.TryDequeue(out var write) ? write : null;
         }
     }
 

@@ -149,6 +149,7 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
                 EarlierFence = shared.Clients.WhenFenced(agent.Name),
                 CanReachMonitors = () => agent.CanReachStore,
                 MayOverlap = plugin.Manifest is not { HasStoreVersion: true } && !plugin.Level.Has(LevelRule.ExclusiveChanges),
+                DefersWrites = plugin.Level.Has(LevelRule.DeferredWrites) && !plugin.Level.Has(LevelRule.ExclusiveChanges),
             },
         };
         _confinement = IsDebugged ? null : shared.Sandboxes.Plan(plugin, agent.OptionsFor(plugin), agent.Log, agent.Account);

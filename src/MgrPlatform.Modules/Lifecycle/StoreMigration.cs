@@ -50,7 +50,7 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
         var copy = copies.IsMigrationUnfinished ? copies.BeforeMigration : null;
         if (copies.NeedsCopy(run.Plugin))
         {
-            await run.Calls!.Changes.WriteAsync(CopyAsync, CancellationToken.None);
+            await run.Calls!.Changes.WriteAsync(CopyAsync, size: 0, CancellationToken.None);
         }
 
         return copy?.Upload;
@@ -72,7 +72,9 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
     }
 
     private Task StoreAsync(ModuleRun run, StoreVersionRecord record) => run.Calls!.Changes.WriteAsync(
-        () => StoreVersionRecord.Records.PutAsync(env.Backend, run.Plugin.Name, record, CancellationToken.None), CancellationToken.None);
+        () => StoreVersionRecord.Records.PutAsync(env.Backend, run.Plugin.Name, record, CancellationToken.None),
+        size: 0,
+        CancellationToken.None);
 
     /// <summary>A large store needs many writes, so the timeout limits only the time in which the step stores nothing.</summary>
     private async Task CallStepAsync(ModuleRun run, int from)

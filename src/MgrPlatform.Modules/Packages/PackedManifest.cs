@@ -7,14 +7,24 @@ namespace MgrPlatform.Modules.Packages;
 /// <summary>The manifest of a package: the author's, with a record of the level that it names.</summary>
 public static class PackedManifest
 {
-    public static void Write(string source, (string Name, string Value) level, string target)
+    /// <param name="isLevelLast">See <see cref="ModuleLevel.MustEndManifest"/>.</param>
+    public static void Write(string source, (string Name, string Value) level, bool isLevelLast, string target)
     {
         using var file = File.Create(target);
         var readable = new JsonWriterOptions { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
         using var writer = new Utf8JsonWriter(file, readable);
         writer.WriteStartObject();
-        writer.WriteString(level.Name, level.Value);
+        if (!isLevelLast)
+        {
+            writer.WriteString(level.Name, level.Value);
+        }
+
         ReadOtherFields(source).ForEach(field => field.WriteTo(writer));
+        if (isLevelLast)
+        {
+            writer.WriteString(level.Name, level.Value);
+        }
+
         writer.WriteEndObject();
     }
 

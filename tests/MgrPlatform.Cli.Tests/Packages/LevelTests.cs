@@ -34,6 +34,21 @@ public sealed class LevelTests : IDisposable
         Assert.DoesNotContain("\"level\"", File.ReadAllText(found["plugin.json"]), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(""" "level": "0.7" """, false)]
+    [InlineData(""" "level": "0.8" """, true)]
+    [InlineData(""" "$schema": "urn:mgrp:level:0.7" """, true)] // This is what mgrp 0.8.0 made of level 0.8.
+    public async Task A_package_defers_a_constructors_writes_only_if_its_source_does(string field, bool isDeferred)
+    {
+        _plugin.Write("plugin.json", $$"""{ {{field}}, "name": "hello", "language": "python"}""");
+        using var files = new PluginFiles(PluginCatalog.Read(_plugin.Path));
+
+        var found = await files.CollectAsync("python3", TestContext.Current.CancellationToken);
+
+        var level = ModuleLevel.Of(ManifestReader.ReadFile(found["plugin.json"]).Manifest);
+        Assert.Equal(("0.7", isDeferred), (level.Name, level.Has(LevelRule.DeferredWrites)));
+    }
+
     [Fact]
     public async Task A_packed_file_that_is_named_like_a_backup_gets_a_warning_unless_it_is_confirmed()
     {

@@ -140,16 +140,46 @@ public sealed class SuccessionTests
 
     [Theory]
     [InlineData(""" "level": "0.8" """)]
-    [InlineData(""" "level": "0.9" """)]
     [InlineData(""" "store_version": 1 """)]
+    public async Task A_constructor_for_0_8_writes_once_and_on_the_basis_of_what_the_old_code_has_saved(string field)
+    {
+        await using var test = await StartAsync(Code + "    def shutdown(self): self.set_store('total', '5')");
+        const string Copy = "self.get_store('word') or self.set_store('word', self.get_store('total', '0'))";
+        const string Count = "self.set_store('starts', self.get_store('starts', '') + 'I')";
+        WriteManifest(test, field);
+        test.WriteFile("notes", "module.py", WithConstructor($"{Copy}; {Count}"));
+
+        Assert.Null(await test.Host.ReloadAsync("notes", Token));
+
+        Assert.Equal("5+", (await test.CallAsync("append")).OutputText);
+        Assert.Equal("I", test.Backend.Store["mgr/notes/starts"]);
+    }
+
+    [Theory]
+    [InlineData(""" "level": "0.8" """)]
+    [InlineData(""" "store_version": 1 """)]
+    public async Task A_constructor_for_0_8_that_fails_after_its_writes_changes_nothing(string field)
+    {
+        await using var test = await StartAsync(Code);
+        WriteManifest(test, field);
+        test.WriteFile("notes", "module.py", WithConstructor("self.set_store('word', 'a'); self.set_module_option('word', 'b'); 1 / 0"));
+
+        Assert.Contains("ZeroDivisionError", await test.Host.ReloadAsync("notes", Token), StringComparison.Ordinal);
+
+        Assert.Equal(1, test.Module("notes").CurrentRun);
+        Assert.DoesNotContain("mgr/notes/word", test.Backend.Store.Keys.Concat(test.Backend.Options.Keys));
+    }
+
+    [Theory]
+    [InlineData(""" "level": "0.7" """)]
+    [InlineData(""" "level": "0.9" """)]
     public async Task A_constructors_write_is_stored_although_the_load_is_repeated(string field)
     {
         await using var test = await StartAsync(Code + "    def shutdown(self): self.set_store('stopped', 'yes')");
         var file = Path.Combine(test.Folder, "moved");
         await File.WriteAllTextAsync(file, "", Token);
         var move = $"import os; os.path.exists('{file}') and (self.set_store('word', 'moved'), os.remove('{file}'))";
-        test.WriteFile(
-            "notes", "plugin.json", $$"""{"name": "notes", "language": "python", {{field}}, "capabilities": {"store": ["*"]} }""");
+        WriteManifest(test, field);
         test.WriteFile("notes", "module.py", WithConstructor(move));
 
         Assert.Null(await test.Host.ReloadAsync("notes", Token));
@@ -201,6 +231,9 @@ public sealed class SuccessionTests
 
     private static string WithConstructor(string statements) =>
         Code.Replace("self.loaded = ", $"{statements}; self.loaded = ", StringComparison.Ordinal);
+
+    private static void WriteManifest(TestModuleHost test, string field) => test.WriteFile(
+        "notes", "plugin.json", $$"""{"name": "notes", "language": "python", {{field}}, "capabilities": {"store": ["*"]} }""");
 
     private static void Install(string plugins, MemoryBackend backend, string code)
     {

@@ -27,6 +27,8 @@ internal static class LevelTable
             "Validation attributes apply to parameters and request bodies."),
         ("lost_commands", "0.8", null,
             "'check' and 'pack' fail for a mistake that drops a command, such as a decorator without parentheses."),
+        ("deferred_writes", "0.8", null,
+            "A constructor's writes are stored after the old code has exited, or dropped with its load."),
         ("published_files", "0.8", "dotnet",
             "A project runs from the output of 'dotnet publish', which 'pack' ships. That is its 'PluginPath'."),
         ("own_application", "0.8", "dotnet",
