@@ -13,7 +13,7 @@ public static class LevelAdvice
         LevelRule.StrictChecks, LevelRule.PackSkipsLeftovers, LevelRule.LinkedDataReloads, LevelRule.LibrariesFirst,
         LevelRule.JsonAttributes, LevelRule.ValidationAttributes, LevelRule.StrictCommandArguments,
         LevelRule.RequestBinding, LevelRule.CheckedConventions, LevelRule.LostCommands, LevelRule.CompleteStoredValues,
-        LevelRule.CommandResults, LevelRule.RequestCharset, LevelRule.SdkMgrModule, LevelRule.DeferredWrites,
+        LevelRule.CommandResults, LevelRule.RequestCharset, LevelRule.SdkMgrModule, LevelRule.DeferredWrites, LevelRule.UndoneMigrations,
     ];
 
     /// <returns>A warning with the line to add, if the manifest names no level.</returns>
@@ -90,6 +90,11 @@ public static class LevelAdvice
         foreach (var command in plugin.IsCephPlugin ? [] : plugin.Capabilities.Commands)
         {
             yield return new LevelUse(LevelRule.StrictCommandArguments, $"'{command}'");
+        }
+
+        if (plugin.Manifest is { StoreVersion: > 1 })
+        {
+            yield return new LevelUse(LevelRule.UndoneMigrations, "the migration step");
         }
 
         foreach (var file in FolderFiles.SourcesAndLeftovers(plugin.Folder).Where(static file => file.IsLeftover))

@@ -48,6 +48,9 @@ public static class LevelRule
     /// <summary>A constructor acts only after the old code has exited, and cannot write to the store before a migration.</summary>
     public const string ExclusiveChanges = "exclusive_changes";
 
+    /// <summary>A failed upgrade is rolled back with its store, whatever else its migration has changed.</summary>
+    public const string UndoneMigrations = "undone_migrations";
+
     /// <summary>A route that returns a command's return code, stdout and stderr responds with stdout, or with an error status.</summary>
     public const string CommandResults = "command_results";
 

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Lifecycle.Data;
@@ -246,14 +247,20 @@ internal sealed partial class UpgradeWatch(
         };
         var extras = new PackageExtras(record.PreviousOptions, copy);
 
+        // Below level 0.9, a migration relies on being repeated until it has finished, so it may leave other state half converted.
+        var reachesFurther = copy is not null && !changes.PluginOf(module, record.Current).Level.Has(LevelRule.UndoneMigrations)
+            && !new MigrationReach(env, module).IsOnlyStore();
+
         // Only an operator may give up what the new version has stored since its migration.
-        if (data.Conflict is { } conflict && (copy is null || !await changes.TryRestoreCopyAsync(module, restored, extras, stopping)))
+        if (data.Conflict is { } conflict
+            && (copy is null || reachesFurther || !await changes.TryRestoreCopyAsync(module, restored, extras, stopping)))
         {
             await KeepAsync(module, record);
             var cause = plugin.Problem is null ? conflict : $"this manager cannot read the store_version of {previous.Version}";
-            var remedy = copy is not null
-                ? $"--restore-data', which sets aside what {entry.Version} has stored since its migration"
-                : $"--force' if {previous.Version} can read the data";
+            cause += reachesFurther ? ", and the migration may have changed more than the store" : "";
+            var remedy = copy is null ? $"--force' if {previous.Version} can read the data"
+                : reachesFurther ? "--restore-data', which restores only the store"
+                : $"--restore-data', which sets aside what {entry.Version} has stored since its migration";
             var news = env.Options.Hints.Adapt(
                 $"it was not rolled back, because {cause}; upgrade to a corrected version, or run 'ceph module rollback {module} {remedy}");
             Report(module, $"{module} {entry.Version} failed after the upgrade: {reason}; {news}");

@@ -26,6 +26,7 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
         var migrated = new StoreVersionRecord(StoreVersionRecord.CurrentFormat, StoreVersionRecord.VersionOf(run.Plugin))
         {
             Copy = await CopyIfNeededAsync(run, copies),
+            OptionsDigest = new MigrationReach(env, run.Plugin.Name).FindBaseline(run.Plugin),
         };
 
         // An older package may have been installed while the copy was made, and could not start on the converted data.

@@ -19,13 +19,17 @@ internal sealed record StoreVersionRecord(int Format, int Version, int? Migratin
             IsPurged = true,
         };
 
-    /// <summary>The upload of the copy that was made before the last migration. mgrp 0.8 drops this and the next member.</summary>
+    /// <summary>The upload of the copy that was made before the last migration. mgrp 0.8 drops this and the next members.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Copy { get; init; }
 
     /// <summary>The hash of the data at the end of that migration, which shows whether the module has stored anything since.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Digest { get; init; }
+
+    /// <summary>The hash of the module's options when that migration began; null if it could change more than them and the store.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? OptionsDigest { get; init; }
 
     public static int VersionOf(Plugin plugin) => plugin.Manifest?.StoreVersion ?? 1;
 

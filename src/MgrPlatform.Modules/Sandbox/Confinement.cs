@@ -104,7 +104,7 @@ public sealed class Confinement
     {
         RunDirectory = runDirectory;
         var data = DataFolder;
-        var temporary = Path.Combine(data, "tmp");
+        var temporary = Path.Combine(data, LocalFiles.TemporaryFolder);
         if (!Path.Exists(temporary))
         {
             PrivateFolder.TryEnsure(data);

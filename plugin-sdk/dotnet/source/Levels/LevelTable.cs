@@ -39,6 +39,8 @@ internal static class LevelTable
             "'ConfigureServices', 'ValidateOnStart' and JSON options apply, and 'check' fails for an ignored convention."),
         ("exclusive_changes", "0.9", null,
             "A constructor acts only after the old code has exited, and cannot write to the store before a migration."),
+        ("undone_migrations", "0.9", null,
+            "A failed upgrade is rolled back with its store, whatever else its migration has changed."),
         ("command_results", "0.9", null,
             "A route that returns a command's return code, stdout and stderr responds with stdout, or with an error status."),
         ("request_charset", "0.9", null,
