@@ -147,7 +147,8 @@ internal static class CheckCommand
         }
 
         var advice = JintAdvice.For(plugin, computes: status.CpuPercent > HighCpuPercent).Append(host.FindSandboxWarning(plugin.Name));
-        result = result with { Notes = [.. result.Notes, .. advice.OfType<string>()] };
+        var dropped = remarks.Where(static line => line.StartsWith(LevelAdvice.DroppedWrite, StringComparison.Ordinal)).Distinct();
+        result = result with { Notes = [.. result.Notes, .. advice.OfType<string>(), .. dropped] };
 
         List<string> problems = [.. remarks.Except(result.Errors).Except(result.Notes)];
         if (host.Options.Offline is { } offline && problems.Count == 0 && result.Errors.IsEmpty)

@@ -166,7 +166,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
 
         if (caller.Changes.DroppedKeys.IsEmpty)
         {
-            var line = $"what the module writes to its store before its migration is not stored, such as the key '{key}'";
+            var line = $"{LevelAdvice.DroppedWrite}, such as the key '{key}'";
             caller.Agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, line);
         }
 

@@ -5,6 +5,9 @@ namespace MgrPlatform.Modules.Catalog;
 /// <summary>Tells an author where the level matters for a module.</summary>
 public static class LevelAdvice
 {
+    /// <summary>Begins a warning in a module's log. It fails no check, because the module's level allows such a write.</summary>
+    public const string DroppedWrite = "what the module writes to its store before its migration is not stored";
+
     private const int MaxSubjects = 10;
 
     /// <summary>A module without a <see cref="LevelUse"/> is not affected by these. Any other rule is always listed.</summary>

@@ -102,6 +102,15 @@ public sealed class StoreFlagTests : IDisposable
     }
 
     [Fact]
+    public async Task Check_only_warns_that_a_write_before_the_migration_is_dropped()
+    {
+        const string Constructor = "\n    def __init__(self, *a): super().__init__(*a); self.set_store('a', 'b')";
+        File.AppendAllText(Path.Combine(Plugin, "module.py"), Constructor);
+
+        Expect(0, "before its migration is not stored, such as the key 'a'", await CheckAsync());
+    }
+
+    [Fact]
     public async Task Current_data_is_not_migrated_and_newer_data_is_refused()
     {
         WriteExport(version: 2, "samples/all");
