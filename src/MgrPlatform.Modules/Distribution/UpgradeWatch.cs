@@ -1,6 +1,5 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Lifecycle.Data;
@@ -246,10 +245,7 @@ internal sealed partial class UpgradeWatch(
             PreviousOptions = entry.Watch.OlderOptions,
         };
         var extras = new PackageExtras(record.PreviousOptions, copy);
-
-        // Below level 0.9, a migration relies on being repeated until it has finished, so it may leave other state half converted.
-        var reachesFurther = copy is not null && !changes.PluginOf(module, record.Current).Level.Has(LevelRule.UndoneMigrations)
-            && !new MigrationReach(env, module).IsOnlyStore();
+        var reachesFurther = copy is not null && !new MigrationReach(env, module).AllowsUndo();
 
         // Only an operator may give up what the new version has stored since its migration.
         if (data.Conflict is { } conflict

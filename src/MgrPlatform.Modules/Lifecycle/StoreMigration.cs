@@ -1,3 +1,4 @@
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes;
@@ -27,6 +28,7 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
         {
             Copy = await CopyIfNeededAsync(run, copies),
             OptionsDigest = new MigrationReach(env, run.Plugin.Name).FindBaseline(run.Plugin),
+            AcceptsUndo = run.Plugin.Level.Has(LevelRule.UndoneMigrations),
         };
 
         // An older package may have been installed while the copy was made, and could not start on the converted data.

@@ -31,6 +31,10 @@ internal sealed record StoreVersionRecord(int Format, int Version, int? Migratin
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? OptionsDigest { get; init; }
 
+    /// <summary>That migration's code has <see cref="LevelRule.UndoneMigrations"/>. A manager may lack its package by now.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AcceptsUndo { get; init; }
+
     public static int VersionOf(Plugin plugin) => plugin.Manifest?.StoreVersion ?? 1;
 
     /// <summary>Why this code must not start on the stored data; null if it may.</summary>

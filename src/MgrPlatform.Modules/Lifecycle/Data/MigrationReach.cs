@@ -9,8 +9,8 @@ internal sealed class MigrationReach(HostEnvironment env, string module)
 {
     private StoreVersionRecord? Record => StoreVersionRecord.Records.Find(env.Backend.Store, module).Value;
 
-    /// <summary>Nothing but the store has changed since the last migration began, as far as the host can see.</summary>
-    public bool IsOnlyStore() => Record?.OptionsDigest is { } digest && digest == Observe();
+    /// <summary>Below level 0.9, a migration relies on being repeated until it has finished, and may leave other state half done.</summary>
+    public bool AllowsUndo() => Record is { AcceptsUndo: true } || IsOnlyStore();
 
     /// <summary>The <see cref="StoreVersionRecord.OptionsDigest"/> for an attempt of this code that begins now.</summary>
     public string? FindBaseline(Plugin plugin)
@@ -20,6 +20,9 @@ internal sealed class MigrationReach(HostEnvironment env, string module)
             && (earlier.Version == StoreVersionRecord.VersionOf(plugin) ? !IsOnlyStore() : earlier.OptionsDigest is null);
         return followsOtherChanges || MayActElsewhere(plugin) ? null : Observe();
     }
+
+    /// <summary>Nothing but the store has changed since the last migration began, as far as the host can see.</summary>
+    private bool IsOnlyStore() => Record?.OptionsDigest is { } digest && digest == Observe();
 
     private static bool MayActElsewhere(Plugin plugin) =>
         plugin.Capabilities is not { Commands: [], Remote: [], Options: [], Rados: false, CallRoutes: false }
