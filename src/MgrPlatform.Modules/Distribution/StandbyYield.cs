@@ -95,7 +95,7 @@ internal sealed partial class StandbyYield(
             }
 
             return mirror.State.Versions.TryGetValue(module, out var version)
-                ? listed.Contains(module) && report?.Versions.GetValueOrDefault(module) == version
+                ? listed.Contains(module) && report?.FindAvailable(module) == version
                 : listed.Contains(module) || (modules.Find(module)?.Plugin is null && FindTrouble(module) is null);
         }
     }

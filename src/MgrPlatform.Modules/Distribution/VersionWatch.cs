@@ -51,12 +51,18 @@ internal sealed class VersionWatch(
         }
 
         _next = now + Interval;
+        var enabled = agents.Where(agent => agent.Version.Length > 0 && env.Backend.EnabledModules.Contains(agent.Name))
+            .OrderBy(static agent => agent.Name, StringComparer.Ordinal)
+            .Select(static agent => (agent.Name, agent.IsStandby, Loaded: agent.Version, OnDisk: agent.Plugin?.Version ?? agent.Version))
+            .ToList();
+        var unloaded = enabled.FindAll(static module => module.IsStandby && module.OnDisk != module.Loaded);
         var own = new VersionReport(
             VersionReport.CurrentFormat,
-            agents.Where(agent => agent.Version.Length > 0 && env.Backend.EnabledModules.Contains(agent.Name))
-                .OrderBy(static agent => agent.Name, StringComparer.Ordinal)
-                .ToDictionary(static agent => agent.Name, static agent => agent.Version),
-            packages.Problems.OrderBy(static problem => problem.Key, StringComparer.Ordinal).ToDictionary());
+            enabled.ToDictionary(static module => module.Name, static module => module.Loaded),
+            packages.Problems.OrderBy(static problem => problem.Key, StringComparer.Ordinal).ToDictionary())
+        {
+            Unloaded = unloaded.Count == 0 ? null : unloaded.ToDictionary(static module => module.Name, static module => module.OnDisk),
+        };
         var key = PackageRecords.ManagerPrefix + env.Backend.Identity.ManagerId;
         var json = own.Versions.Count + own.Problems.Count == 0 ? null : PackageRecords.Reports.Encode(own);
         if (Writing.IsCompleted && env.Backend.Store.GetValueOrDefault(key) != json)
