@@ -51,7 +51,7 @@ public static class LevelRule
     /// <summary>A failed upgrade is rolled back with its store, whatever else its migration has changed.</summary>
     public const string UndoneMigrations = "undone_migrations";
 
-    /// <summary>A route that returns a command's return code, stdout and stderr responds with stdout, or with an error status.</summary>
+    /// <summary>A route responds to a command's result with stdout or an error status, and to a command's error with that status.</summary>
     public const string CommandResults = "command_results";
 
     /// <summary>A request's body is converted from its declared charset to UTF-8. Invalid text gives status 400.</summary>

@@ -42,7 +42,7 @@ internal static class LevelTable
         ("undone_migrations", "0.9", null,
             "A failed upgrade is rolled back with its store, whatever else its migration has changed."),
         ("command_results", "0.9", null,
-            "A route that returns a command's return code, stdout and stderr responds with stdout, or with an error status."),
+            "A route responds to a command's result with stdout or an error status, and to a command's error with that status."),
         ("request_charset", "0.9", null,
             "A request's body is converted from its declared charset to UTF-8. Invalid text gives status 400."),
         ("declared_results", "0.9", "dotnet",
