@@ -10,7 +10,7 @@ public sealed class OvertakenCommandTests
     {
         await using var host = await PackageHost.StartAsync();
         await host.AskAsync("module install", host.Package("1.0.0"));
-        var monitors = host.Test.Backend.Monitors;
+        var monitors = host.Test.Backend.Monitors!;
         host.Test.Backend.Monitors = (command, input) =>
         {
             if ($"{command["prefix"]}" == CommandDescriptions.Prefix)
