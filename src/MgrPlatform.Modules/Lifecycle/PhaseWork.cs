@@ -199,11 +199,14 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
     private async Task<bool> PrepareDismissedAsync(ModuleRun run, ShutdownReason reason)
     {
         var changes = run.Calls!.Changes;
-        changes.IsOutdated = !HasCurrentData(run) || !agent.Writes.WhenDone.IsCompleted;
+        var isOutdated = !HasCurrentData(run) || !agent.Writes.WhenDone.IsCompleted;
+
+        // On a standby, the active manager can still change the data. A failover during 'shutdown' must not let this run overwrite that.
+        changes.IsOutdated = isOutdated || agent.IsStandby;
         changes.GiveTurn();
 
         // After 'disable' no other run follows, so even an outdated one must undo the module's changes to the cluster.
-        if (changes.IsOutdated && reason != ShutdownReason.Disable)
+        if (isOutdated && reason != ShutdownReason.Disable)
         {
             return false;
         }

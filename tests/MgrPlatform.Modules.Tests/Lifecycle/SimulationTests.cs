@@ -37,6 +37,7 @@ public sealed class SimulationTests
     [InlineData("1240176")] // An upgrade fails on imported data that was partly migrated, and so has no copy yet.
     [InlineData("1242008")] // A command writes while the watch decides to restore the copy.
     [InlineData("1242053")] // An older package is installed just before a migration begins, and then the manager fails over.
+    [InlineData("1300083")] // A standby becomes active while its warm run saves old state in 'shutdown'.
     public async Task A_seed_with_a_rare_order_of_events_passes(string seed) =>
         Assert.EndsWith("of which 0 failed\n", await SimulateAsync(seed, "1"), StringComparison.Ordinal);
 
