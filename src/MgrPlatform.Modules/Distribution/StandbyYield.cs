@@ -130,6 +130,13 @@ internal sealed partial class StandbyYield(
     {
         var record = new DiskRecord(DiskRecord.CurrentFormat, new ObstacleFinder(env).FindOnDisk()?.Text, env.Time.GetUtcNow());
         await DiskRecord.Records.PutAsync(env.Backend, Self, record, stopping);
+
+        // The write can have waited for a whole monitor outage, which must not count toward the interval between failovers.
+        if (env.Time.GetUtcNow() - record.YieldedAt > ProbeInterval)
+        {
+            await DiskRecord.Records.PutAsync(env.Backend, Self, record with { YieldedAt = env.Time.GetUtcNow() }, stopping);
+        }
+
         Yielding(env.Logger, trouble);
         env.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "warning", $"mgr.{Self} fails over to a standby, because {trouble}"));
         var command = new JsonObject { ["prefix"] = "mgr fail", ["who"] = Self };
