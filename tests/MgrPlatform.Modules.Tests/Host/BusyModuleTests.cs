@@ -83,6 +83,10 @@ public sealed class BusyModuleTests
             def open(self):
                 self.opened.set()
 
+            @CLIReadCommand('worker ping')
+            def ping(self):
+                return 0, 'pong', ''
+
             @CLIReadCommand('worker wait')
             def wait(self):
                 self.opened.wait()
@@ -147,6 +151,9 @@ public sealed class BusyModuleTests
     public async Task A_thousand_callers_wait_for_a_busy_module_of_Ceph()
     {
         await using var test = await StartAsync("python", isSandboxed: false);
+
+        // A module is 'running' just before its run takes calls. Earlier calls are held outside the run's queue.
+        Assert.Equal("pong\n", (await test.CallAsync("worker ping")).OutputText);
 
         var calls = Enumerable.Range(0, 1000).Select(_ => test.CallAsync("worker wait")).ToList();
         Assert.Equal(999, test.Module("worker").QueueLength);
