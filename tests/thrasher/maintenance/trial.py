@@ -69,6 +69,11 @@ def _find_unready(cluster: Cluster) -> str:
     status = cluster.admin.query("status")
     if status["osdmap"]["num_up_osds"] < len(TOPOLOGY.osds) or not status["mgrmap"]["available"]:
         return "some daemons have not started"
+    # Until the OSDs have reported, the cluster has no capacity and lists no PGs. It would look both full and clean.
+    if not all(osd["kb"] for osd in cluster.admin.query("osd df")["nodes"]):
+        return "some OSDs have not reported their size"
+    if status["pgmap"]["num_pgs"] < sum(pool["pg_num"] for pool in cluster.admin.query("osd dump")["pools"]):
+        return "some PGs are not listed yet"
     return ", ".join(state["state_name"] for state in status["pgmap"]["pgs_by_state"] if "active+clean" not in state["state_name"])
 
 
