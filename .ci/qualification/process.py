@@ -6,11 +6,12 @@ import signal
 import subprocess
 import time
 from pathlib import Path
-from typing import Mapping, Sequence, TextIO
+from typing import Iterator, Mapping, Sequence, TextIO
 
 PR_SET_PDEATHSIG = 1
 PR_SET_CHILD_SUBREAPER = 36
 CLEANUP_SECONDS = 60
+INTERRUPTIONS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
 
 def prctl(option: int, value: int) -> None:
@@ -22,25 +23,45 @@ def run(command: Sequence[str], minutes: float, folder: Path, environment: Mappi
     """Returns why the command failed, or an empty string. The caller must have no other child process."""
     # Ceph's daemons leave their process group. This makes them children of this process instead of init.
     prctl(PR_SET_CHILD_SUBREAPER, 1)
-    try:
-        process = subprocess.Popen(
-            command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
-    except OSError as error:
-        return f'cannot start {command[0]}: {error.strerror}'
+    with deferred_interruptions() as interruptions:
+        try:
+            process = subprocess.Popen(
+                command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+        except OSError as error:
+            return f'cannot start {command[0]}: {error.strerror}'
 
+        try:
+            wait(process, minutes * 60, interruptions)
+            if process.returncode is None:
+                return f'timed out after {minutes:g} minutes'
+            return f'exit code {process.returncode}' if process.returncode else ''
+        finally:
+            stop(process)
+
+
+@contextlib.contextmanager
+def deferred_interruptions() -> Iterator[Sequence[int]]:
+    """Lists the signals that would raise KeyboardInterrupt, and raises it only at the end.
+
+    An exception in the middle of Popen or of the cleanup would leave the command running.
+    """
+    received: list[int] = []
+    numbers = [number for number in INTERRUPTIONS if signal.getsignal(number) is signal.default_int_handler]
+    for number in numbers:
+        signal.signal(number, lambda each, _: received.append(each))
     try:
-        wait(process, minutes * 60)
-        if process.returncode is None:
-            return f'timed out after {minutes:g} minutes'
-        return f'exit code {process.returncode}' if process.returncode else ''
+        yield received
     finally:
-        stop(process)
+        for number in numbers:
+            signal.signal(number, signal.default_int_handler)
+        if received:
+            raise KeyboardInterrupt
 
 
-def wait(process: subprocess.Popen[bytes], seconds: float) -> None:
+def wait(process: subprocess.Popen[bytes], seconds: float, interruptions: Sequence[int] = ()) -> None:
     """Also reaps adopted daemons, because tests wait for their PIDs to disappear."""
     deadline = time.monotonic() + seconds
-    while process.returncode is None and time.monotonic() < deadline:
+    while process.returncode is None and not interruptions and time.monotonic() < deadline:
         pid, status = os.waitpid(-1, os.WNOHANG)
         if pid == process.pid:
             process.returncode = os.waitstatus_to_exitcode(status)
