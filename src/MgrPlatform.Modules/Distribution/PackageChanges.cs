@@ -117,7 +117,7 @@ internal sealed partial class PackageChanges(
         var replaced = agent?.Plugin;
         var wasRunning = agent?.Current?.Plugin;
         var undo = new Undo(old, planner.ReadValues(module, extras.Options));
-        await CommitIfTrustedAsync(module, wanted, extras, cancellationToken);
+        await CommitIfAllowedAsync(module, wanted, extras, isForced, cancellationToken);
         if (extras.Data is not null)
         {
             // This is not undone: the newer code would migrate the restored data, and its own data would be only a copy.
@@ -235,7 +235,8 @@ internal sealed partial class PackageChanges(
 
         var replaced = modules.Find(plugin.Name)?.Plugin;
         var undo = new Undo(old, planner.ReadValues(plugin.Name, extras.Options));
-        await planner.CommitAsync(plugin.Name, wanted, extras, cancellationToken);
+        await CommitIfDataFitsAsync(
+            plugin, isForced, () => planner.CommitAsync(plugin.Name, wanted, extras, cancellationToken), cancellationToken);
         await LoadAsync(await CheckDataOrRestoreAsync(plugin, replaced, undo, isForced, cancellationToken), cancellationToken);
     }
 
@@ -315,8 +316,7 @@ internal sealed partial class PackageChanges(
             return "";
         }
 
-        var number = Array.FindIndex(copies.Record.Copies, each => each.Upload == copy.Upload) + 1;
-        var export = $"ceph module export {plugin.Name} --copy {number}";
+        var export = $"ceph module export {plugin.Name} --copy {copies.NumberOf(copy)}";
         return env.Options.Hints.Adapt(
             $". To run it on its own data ({copy.Describe()}), save that with '{export} -o FILE', disable the module, "
                 + "remove it with --force, import the file, and enable it");
@@ -342,7 +342,24 @@ internal sealed partial class PackageChanges(
             : null;
     }
 
-    /// <summary>Checks the data again after the commit, because the replaced code may have begun a migration meanwhile.</summary>
+    /// <summary>Checks the data once more, because the present code may have begun a migration since the command's own check.</summary>
+    private Task CommitIfDataFitsAsync(Plugin plugin, bool isForced, Func<Task> commit, CancellationToken cancellationToken)
+    {
+        return modules.Find(plugin.Name)?.MigrationLock.RunAsync(CheckAndCommitAsync, cancellationToken) ?? commit();
+
+        async Task CheckAndCommitAsync()
+        {
+            if (StoreChange.Of(env.Backend.Store, plugin).FindRefusal(isForced) is { } refusal)
+            {
+                throw refusal;
+            }
+
+            await commit();
+            plugins.Apply(); // A migration that waits for the lock must see the committed code.
+        }
+    }
+
+    /// <summary>Checks the data after the commit. A forced change must wait for a running migration before it lowers the version.</summary>
     private async Task<StoreChange> CheckDataOrRestoreAsync(
         Plugin plugin, Plugin? replaced, Undo undo, bool isForced, CancellationToken cancellationToken)
     {
@@ -409,20 +426,29 @@ internal sealed partial class PackageChanges(
             ? $", but it has no code for {UnfinishedJobs.Describe(missing)}; see 'ceph module job ls {module}'"
             : "";
 
-    /// <summary>Once <c>trust rm</c> has returned, no package that relies on that key is committed.</summary>
-    private async Task CommitIfTrustedAsync(string module, Installation wanted, PackageExtras extras, CancellationToken cancellationToken)
+    private async Task CommitIfAllowedAsync(
+        string module, Installation wanted, PackageExtras extras, bool isForced, CancellationToken cancellationToken)
     {
         try
         {
-            using var locked = await Locks.Trust.EnterAsync(cancellationToken);
-            Admit(await store.ReadAsync(cancellationToken), wanted.Current.Sha256);
-            mirror.Have(module, wanted.Current.Sha256);
-            await planner.CommitAsync(module, wanted, extras, cancellationToken);
+            // A restored copy replaces the present data, whatever its version.
+            await (extras.Data is null
+                ? CommitIfDataFitsAsync(PluginOf(module, wanted.Current.Sha256), isForced, CommitIfTrustedAsync, cancellationToken)
+                : CommitIfTrustedAsync());
         }
         catch (CommandException error) when (error.Errno is Errno.PermissionDenied or Errno.Busy)
         {
             await SweepAsync(() => [wanted.Current], cancellationToken);
             throw;
+        }
+
+        // Once 'trust rm' has returned, no package that relies on that key is committed.
+        async Task CommitIfTrustedAsync()
+        {
+            using var locked = await Locks.Trust.EnterAsync(cancellationToken);
+            Admit(await store.ReadAsync(cancellationToken), wanted.Current.Sha256);
+            mirror.Have(module, wanted.Current.Sha256);
+            await planner.CommitAsync(module, wanted, extras, cancellationToken);
         }
     }
 

@@ -39,7 +39,7 @@ internal sealed class StoreTransfer(
             throw new CommandException(Errno.NotFound, $"there is no module '{module}' and no stored data of it; see 'ceph module ls'");
         }
 
-        var before = Array.FindIndex(copies.Record.Copies, copies.IsBeforeMigration) + 1;
+        var before = copies.NumberOf(copies.BeforeMigration);
         var advice = before > 0 ? $"; with --copy {before}, the command exports the data from before the migration" : "";
         var warning = data.MigratingFrom is null ? "" : $"warning: the data is partly migrated{advice}";
         return new CommandResult(0, data.ToBytes(), warning);

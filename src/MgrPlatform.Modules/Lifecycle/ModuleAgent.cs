@@ -49,6 +49,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public PendingWrites Writes { get; } = new();
 
+    public MigrationLock MigrationLock { get; } = new();
+
     /// <summary>A manager's store is in the monitors, and a sidecar has its own.</summary>
     public bool CanReachStore => _env.Options.IsSidecar || _env.Backend.HasMonitorSession;
 

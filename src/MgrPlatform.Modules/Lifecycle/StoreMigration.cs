@@ -31,19 +31,41 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
             AcceptsUndo = run.Plugin.Level.Has(LevelRule.UndoneMigrations),
         };
 
-        // An older package may have been installed while the copy was made, and could not start on the converted data.
-        if (run.Calls!.Agent.Plugin is { Problem: null } next && next.Folder != run.Plugin.Folder
-            && StoreVersionRecord.VersionOf(next) < migrated.Version && !run.IsDebugged)
+        if (!await TryBeginAsync(run, migrated with { MigratingFrom = from }))
         {
             return true;
         }
 
-        log.Write(LogLevel.Information, ModuleLog.HostSource, $"migrating its stored data from version {from} to {migrated.Version}");
-        await StoreAsync(run, migrated with { MigratingFrom = from });
         RestoreDroppedKeys(run);
         await CallStepAsync(run, from);
         await StoreAsync(run, migrated with { Digest = migrated.Copy is null ? null : copies.Store.ComputeDigest() });
         return true;
+    }
+
+    /// <returns>False if older code has been installed since the run loaded. That code could not start on the converted data.</returns>
+    private async Task<bool> TryBeginAsync(ModuleRun run, StoreVersionRecord record)
+    {
+        var agent = run.Calls!.Agent;
+        var hasBegun = false;
+        await agent.MigrationLock.RunAsync(BeginAsync, CancellationToken.None);
+        return hasBegun;
+
+        async Task BeginAsync()
+        {
+            var isReplaced = agent.Plugin is { Problem: null } next && next.Folder != run.Plugin.Folder
+                && StoreVersionRecord.VersionOf(next) < record.Version && !run.IsDebugged;
+
+            // If the run has exited during the wait for the lock, its successor does not expect another write.
+            if (isReplaced || run.Runner.Ended.IsCompleted)
+            {
+                return;
+            }
+
+            var news = $"migrating its stored data from version {record.MigratingFrom} to {record.Version}";
+            log.Write(LogLevel.Information, ModuleLog.HostSource, news);
+            await StoreAsync(run, record);
+            hasBegun = true;
+        }
     }
 
     /// <returns>The upload of the copy; null if there is none.</returns>

@@ -41,6 +41,9 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
     public StoreCopy? FindReadable(Plugin plugin) =>
         Array.Find(Record.Copies, copy => copy.StoreVersion <= StoreVersionRecord.VersionOf(plugin));
 
+    /// <summary>Its number for <c>module export --copy</c>, from 1 for the newest; 0 if it is not kept.</summary>
+    public int NumberOf(StoreCopy? copy) => Array.FindIndex(Record.Copies, each => each.Upload == copy?.Upload) + 1;
+
     /// <summary>Whether it is the copy of the last migration. Any other one is older than what that migration began with.</summary>
     public bool IsBeforeMigration([NotNullWhen(true)] StoreCopy? copy) => copy is not null && copy.Upload == Version?.Copy;
 
