@@ -8,7 +8,8 @@ from unittest import mock
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
-from test_runner import CallFailed, RunnerTest  # noqa: E402
+from fake_host import CallFailed  # noqa: E402
+from runner_case import RunnerTest  # noqa: E402
 from mgrp_runtime.workers import Workers  # noqa: E402
 
 MODULE = '''
