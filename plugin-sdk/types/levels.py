@@ -61,6 +61,13 @@ def python_table(levels: List[str], rules: List[Rule]) -> List[str]:
     return [*lines, "}"]
 
 
+def javascript_table(levels: List[str], rules: List[Rule]) -> List[str]:
+    lines = [f"// {NOTICE}", "", "'use strict';", "", "/** The level that introduces each rule. @type {Record<string, string>} */"]
+    lines += ["const LEVEL_OF_RULE = {", *(f"  {rule.name}: '{rule.level}'," for rule in rules if rule.language in (None, "javascript"))]
+    names = ", ".join(f"'{level}'" for level in levels)
+    return [*lines, "};", "", f"const LEVELS = [{names}];", "", "module.exports = { LEVELS, LEVEL_OF_RULE };"]
+
+
 def page(rules: List[Rule]) -> List[str]:
     return [
         f"<!-- {NOTICE} -->",
@@ -81,5 +88,6 @@ def generate() -> Dict[Path, List[str]]:
         SDK.parent / "src/MgrPlatform.Modules/Catalog/LevelRule.cs": csharp_names(rules),
         SDK / "dotnet/source/Levels/LevelTable.cs": csharp_table(list(table), rules),
         SDK / "python/mgrp_runtime/testing/levels.py": python_table(list(table), rules),
+        SDK / "javascript/lib/testing/levels.js": javascript_table(list(table), rules),
         SDK.parent / "docs/reference/level-rules.md": page(rules),
     }

@@ -3,8 +3,12 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { fileURLToPath } = require('node:url');
+const { LEVELS, LEVEL_OF_RULE } = require('./levels.js');
 
 const FILE = 'plugin.json';
+
+/** The test host does not convert a request's charset, so it cannot apply `request_charset`. */
+const APPLIED_RULES = ['command_results'];
 
 /** The entry of `capabilities.documents` that each reading call other than `get` needs. @type {Record<string, string>} */
 const DOCUMENT_OF_CALL = {
@@ -65,8 +69,8 @@ function levelRules(given, folder) {
   } catch {
     return []; // Only a strict test needs a valid manifest.
   }
-  const [major, minor] = String(level).split('.').map(Number);
-  return major > 0 || minor >= 9 ? ['command_results'] : [];
+  const rank = LEVELS.indexOf(String(level));
+  return APPLIED_RULES.filter((rule) => rank >= LEVELS.indexOf(LEVEL_OF_RULE[rule]));
 }
 
 /** The nearest directory with a manifest, above the test file or else above the working directory. */
