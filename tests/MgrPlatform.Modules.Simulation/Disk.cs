@@ -53,8 +53,6 @@ internal sealed class Disk(World world) : ILocalFiles, IPackageFiles
 
     public string EnsureDataFolder(string path) => path;
 
-    public bool HasData(string path) => false;
-
     public void ProbeWrite(string folder)
     {
         if (WriteError != 0)

@@ -86,8 +86,7 @@ internal sealed class Upgrades(World world)
         {
             world.History.Require(!code.IsBroken, "a watched upgrade keeps code that does not load", code.Version);
             var from = StoreVersionRecord.Records.Find(world.Monitors.Store, code.Name).Value?.MigratingFrom;
-            var mayStay = code.HasReleasedLevel && world.History.Runs.Exists(
-                run => run.Code.Name == code.Name && run.Code.SendsWhileMigrating && run.Code.StoreVersion > from);
+            var mayStay = code.HasReleasedLevel && from is not null;
             world.History.Require(
                 !IsMigrationDue(code) || mayStay, "a failed migration leaves the module down", $"{code.Name} {code.Version}");
         }
@@ -96,12 +95,12 @@ internal sealed class Upgrades(World world)
     private void CheckUndoneMigration(Code watched, Code next)
     {
         var record = StoreVersionRecord.Records.Find(world.Monitors.Store, watched.Name).Value;
-        if (watched is { HasReleasedLevel: true, SendsWhileMigrating: true } && record is { MigratingFrom: not null }
+        if (watched.HasReleasedLevel && record is { MigratingFrom: not null }
             && record.Version == watched.StoreVersion && !world.Operator.IsRollingBack(watched.Name))
         {
-            world.History.Count("failed migrations that have changed the cluster");
+            world.History.Count("failed migrations at a released level");
             world.History.Require(
-                next.StoreVersion >= record.Version, "a migration that has changed the cluster is undone", watched.Version);
+                next.StoreVersion >= record.Version, "a migration at a released level is undone", watched.Version);
         }
     }
 }

@@ -22,9 +22,6 @@ internal interface ILocalFiles
     /// <returns>The path.</returns>
     string EnsureDataFolder(string path);
 
-    /// <summary>Whether a module's data directory has anything but temporary files. One that cannot be read may have.</summary>
-    bool HasData(string path);
-
     /// <summary>Writes and deletes a small file in a directory, and throws if that fails.</summary>
     void ProbeWrite(string folder);
 }

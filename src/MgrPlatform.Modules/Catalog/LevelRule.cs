@@ -48,7 +48,7 @@ public static class LevelRule
     /// <summary>A constructor acts only after the old code has exited, and cannot write to the store before a migration.</summary>
     public const string ExclusiveChanges = "exclusive_changes";
 
-    /// <summary>A failed upgrade is rolled back with its store, whatever else its migration has changed.</summary>
+    /// <summary>A failed upgrade is rolled back with its store, even if its migration has begun.</summary>
     public const string UndoneMigrations = "undone_migrations";
 
     /// <summary>A route responds to a command's result with stdout or an error status, and to a command's error with that status.</summary>

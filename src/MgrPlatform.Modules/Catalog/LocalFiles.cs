@@ -8,9 +8,6 @@ namespace MgrPlatform.Modules.Catalog;
 /// <inheritdoc cref="ILocalFiles"/>
 internal sealed class LocalFiles(bool hasWorkingCopies) : ILocalFiles
 {
-    /// <summary>The directory for temporary files in the data directory of a sandboxed module.</summary>
-    public const string TemporaryFolder = "tmp";
-
     private const int ProbeBytes = 8192;
 
     private readonly ConcurrentDictionary<string, bool> _missingDataFolders = new(StringComparer.Ordinal);
@@ -47,18 +44,6 @@ internal sealed class LocalFiles(bool hasWorkingCopies) : ILocalFiles
         }
 
         return path;
-    }
-
-    public bool HasData(string path)
-    {
-        try
-        {
-            return Directory.EnumerateFileSystemEntries(path).Any(static entry => Path.GetFileName(entry) != TemporaryFolder);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return error is not DirectoryNotFoundException;
-        }
     }
 
     public void ProbeWrite(string folder)

@@ -245,17 +245,19 @@ internal sealed partial class UpgradeWatch(
             PreviousOptions = entry.Watch.OlderOptions,
         };
         var extras = new PackageExtras(record.PreviousOptions, copy);
-        var reachesFurther = copy is not null && !new MigrationReach(env, module).AllowsUndo();
+
+        // Below level 0.9, a migration relies on being repeated until it has finished, and may leave other state half done.
+        var expectsRepeat = copy is not null && data.Record.Value is not { AcceptsUndo: true };
 
         // Only an operator may give up what the new version has stored since its migration.
         if (data.Conflict is { } conflict
-            && (copy is null || reachesFurther || !await changes.TryRestoreCopyAsync(module, restored, extras, stopping)))
+            && (copy is null || expectsRepeat || !await changes.TryRestoreCopyAsync(module, restored, extras, stopping)))
         {
             await KeepAsync(module, record);
             var cause = plugin.Problem is null ? conflict : $"this manager cannot read the store_version of {previous.Version}";
-            cause += reachesFurther ? ", and the migration may have changed more than the store" : "";
+            cause += expectsRepeat ? ", and a migration is undone automatically only from level 0.9" : "";
             var remedy = copy is null ? $"--force' if {previous.Version} can read the data"
-                : reachesFurther ? "--restore-data', which restores only the store"
+                : expectsRepeat ? "--restore-data', which restores the store from before the migration"
                 : $"--restore-data', which sets aside what {entry.Version} has stored since its migration";
             var news = env.Options.Hints.Adapt(
                 $"it was not rolled back, because {cause}; upgrade to a corrected version, or run 'ceph module rollback {module} {remedy}");

@@ -27,7 +27,6 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
         var migrated = new StoreVersionRecord(StoreVersionRecord.CurrentFormat, StoreVersionRecord.VersionOf(run.Plugin))
         {
             Copy = await CopyIfNeededAsync(run, copies),
-            OptionsDigest = new MigrationReach(env, run.Plugin.Name).FindBaseline(run.Plugin),
             AcceptsUndo = run.Plugin.Level.Has(LevelRule.UndoneMigrations),
         };
 

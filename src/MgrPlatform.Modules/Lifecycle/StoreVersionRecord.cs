@@ -27,10 +27,6 @@ internal sealed record StoreVersionRecord(int Format, int Version, int? Migratin
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Digest { get; init; }
 
-    /// <summary>The hash of the module's options when that migration began; null if it could change more than them and the store.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? OptionsDigest { get; init; }
-
     /// <summary>That migration's code has <see cref="LevelRule.UndoneMigrations"/>. A manager may lack its package by now.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AcceptsUndo { get; init; }

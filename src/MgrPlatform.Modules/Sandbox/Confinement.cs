@@ -104,7 +104,7 @@ public sealed class Confinement
     {
         RunDirectory = runDirectory;
         var data = DataFolder;
-        var temporary = Path.Combine(data, LocalFiles.TemporaryFolder);
+        var temporary = Path.Combine(data, "tmp");
         if (!Path.Exists(temporary))
         {
             PrivateFolder.TryEnsure(data);

@@ -22,7 +22,7 @@ public sealed class SimulationTests
             "deferred writes", "shutdowns for disable", "unexplained hangs", "failures in serve", "yields", "unnoticed failovers",
             "kept ports", "starts of code that binds by itself",
             "quick migrations", "slow migrations", "failed migrations", "kept upgrades", "undone upgrades", "successful waits",
-            "automatic restores", "requested restores", "imports", "failed migrations that have changed the cluster",
+            "automatic restores", "requested restores", "imports", "failed migrations at a released level",
             "runs of schedules", "finished jobs", "crashes after a job's write", "restarts of a job during its step",
             "steps that observe mode has held back", "purges during a step", "upgrades refused for a job",
         ];

@@ -13,7 +13,6 @@ namespace MgrPlatform.Modules.Tests.Packages;
 public sealed class StoreCopyTests
 {
     private const string Old = "city=Zürich";
-    private const string CreatesFile = "open(self.data_dir + '/a', 'w').close()";
     private const string Moves =
         "def migrate_store(self, old): self.set_store('town', self.get_store('city')); self.set_store('city', None)";
 
@@ -34,42 +33,26 @@ public sealed class StoreCopyTests
     }
 
     [Theory]
-    [InlineData("0.8", "", "pass", true)]
-    [InlineData("0.8", "", CreatesFile, false)]
-    [InlineData("0.8", "", "self.set_module_option('log_level', 'debug')", false)]
-    [InlineData("0.8", """, "commands": ["osd set"]""", "pass", false)]
-    [InlineData("0.8", """, "remote": ["*"]""", "pass", false)]
-    [InlineData("0.8", """, "rados": true""", "pass", false)]
-    [InlineData("0.9", """, "commands": ["osd set"]""", CreatesFile, true)]
-    public async Task Below_level_0_9_a_failed_migration_is_undone_only_if_it_can_have_changed_nothing_but_the_store(
-        string level, string capability, string statement, bool isUndone)
+    [InlineData("")]
+    [InlineData(""", "level": "0.8" """)]
+    public async Task Below_level_0_9_a_failed_migration_is_repeated_instead_of_being_undone(string level)
     {
         await using var host = await StartAsync();
         var second = host.Package(
             "2.0.0",
-            more: $"{Moves}; {statement}; 1 / 0",
-            fields: $$""" "store_version": 2, "level": "{{level}}", "capabilities": {"store": ["*"] {{capability}} }""");
+            more: "def migrate_store(self, old): self.set_store('town', self.get_store('city')); 1 / int(self.get_store('ready', 0))",
+            fields: $$""" "store_version": 2, "capabilities": {"store": ["*"]} {{level}}""");
+        await host.RefusesAsync("module upgrade hello --watch-seconds 600", second, "undone automatically only from level 0.9");
 
-        await host.RefusesAsync(
-            "module upgrade hello --watch-seconds 600", second, isUndone ? "was restored with its data" : "may have changed more than");
-    }
-
-    [Fact]
-    public async Task Below_level_0_9_a_migration_that_has_removed_a_file_is_repeated_instead_of_being_undone()
-    {
-        await using var host = await PackageHost.StartAsync();
-        await host.AskAsync("module install", host.Package("1.0.0", more: $"def shutdown(self): {CreatesFile}"));
-        const string Step =
-            "def migrate_store(self, old): import os; p = self.data_dir + '/a'; os.path.exists(p) and (os.remove(p), 1 / 0)";
-        var second = host.Package("2.0.0", more: Step, fields: """ "store_version": 2, "level": "0.8" """);
-
-        await host.RefusesAsync("module upgrade hello --watch-seconds 600", second, "it was not rolled back");
+        host.Test.Backend.SetStore(["mgr/hello/ready"], "1");
 
         await Eventually.SeeAsync(
             () => StoreVersionRecord.Records.Find(host.Test.Backend.Store, "hello").Value,
             static record => record is { Version: 2, MigratingFrom: null },
             "migrated",
             Token);
+        await host.AskAsync("module rollback hello --restore-data");
+        Assert.Equal(("1.0.0", 1, Old), await StateAsync(host));
     }
 
     [Fact]

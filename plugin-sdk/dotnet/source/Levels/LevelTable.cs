@@ -40,7 +40,7 @@ internal static class LevelTable
         ("exclusive_changes", "0.9", null,
             "A constructor acts only after the old code has exited, and cannot write to the store before a migration."),
         ("undone_migrations", "0.9", null,
-            "A failed upgrade is rolled back with its store, whatever else its migration has changed."),
+            "A failed upgrade is rolled back with its store, even if its migration has begun."),
         ("command_results", "0.9", null,
             "A route responds to a command's result with stdout or an error status, and to a command's error with that status."),
         ("request_charset", "0.9", null,

@@ -16,12 +16,10 @@ internal sealed class ModuleStore(IModuleBackend backend, string module)
         Pairs.Sum(static pair => (long)Encoding.UTF8.GetByteCount(pair.Key) + Encoding.UTF8.GetByteCount(pair.Value));
 
     /// <summary>A hash that changes with every key and value.</summary>
-    public string ComputeDigest() => ComputeDigest(Pairs);
-
-    public static string ComputeDigest(IEnumerable<KeyValuePair<string, string>> pairs)
+    public string ComputeDigest()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach (var (key, value) in pairs)
+        foreach (var (key, value) in Pairs)
         {
             hash.AppendData(Encoding.UTF8.GetBytes($"{key.Length},{value.Length}:{key}{value}"));
         }
