@@ -74,6 +74,9 @@ public sealed class ReplayModule : MgrModule
     [ModuleRoute("POST", "/quotas")]
     public Quota SetQuota(RouteRequest request) => request.ReadJson<Quota>();
 
+    [ModuleRoute("GET", "/task")]
+    public Task RunWithoutResultAsync() => Task.FromResult("undeclared");
+
     [ModuleRoute("GET", "/application")]
     public object GetApplication() => new
     {

@@ -1,4 +1,4 @@
-"""Depends on every rule of a level that applies to Python. replay_js and replay_cs have the same routes."""
+"""Depends on the Python rules of the levels up to 0.8. replay_js and replay_cs have the same routes."""
 import json
 import statistics
 import uuid
