@@ -55,8 +55,10 @@ def csharp_table(levels: List[str], rules: List[Rule]) -> List[str]:
 def python_table(levels: List[str], rules: List[Rule]) -> List[str]:
     lines = [f'"""{NOTICE}"""', "", "from __future__ import annotations", ""]
     lines += [f'EXCLUDES_FIRST = r"{EXCLUDES_FIRST}"', "RULES: dict[str, list[str]] = {"]
+    # Of the rules for all languages, the Python test host implements only this one.
+    applied = [rule for rule in rules if rule.language == "python" or rule.name == "command_results"]
     for index, level in enumerate(levels):
-        names = [rule.name for rule in rules if rule.level in levels[:index + 1] and rule.language == "python"]
+        names = [rule.name for rule in applied if rule.level in levels[:index + 1]]
         lines.append(f'    "{level}": {json.dumps(names)},')
     return [*lines, "}"]
 

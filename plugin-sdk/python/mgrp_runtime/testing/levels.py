@@ -7,5 +7,5 @@ RULES: dict[str, list[str]] = {
     "0.6": [],
     "0.7": ["libraries_first"],
     "0.8": ["libraries_first"],
-    "0.9": ["libraries_first", "sdk_mgr_module"],
+    "0.9": ["libraries_first", "command_results", "sdk_mgr_module"],
 }

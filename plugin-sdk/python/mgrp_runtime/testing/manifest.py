@@ -98,9 +98,7 @@ def level_rules(folder: str) -> list[str]:
     level = fields.get("level", "0.7" if re.search(EXCLUDES_FIRST, required) else "0.6")
     if level not in list(RULES):
         raise ValueError("%s: level must be one of the strings %s" % (path, ", ".join(RULES)))
-    levels = list(RULES)
-    has_command_results = levels.index(level) >= levels.index("0.9")  # The table has only the rules that are specific to Python.
-    return [*RULES[level], "command_results"] if has_command_results else RULES[level]
+    return RULES[level]
 
 
 def _read(path: str) -> dict[str, Any]:
