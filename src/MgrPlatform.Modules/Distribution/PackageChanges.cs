@@ -23,10 +23,9 @@ internal sealed partial class PackageChanges(
 {
     private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(30);
-
-    /// <summary>A module that fails at every start may just have been restarted.</summary>
-    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
+    private readonly DataGuard _guard = new(env, modules, plugins);
 
     public PackageLocks Locks { get; } = new();
 
@@ -103,9 +102,8 @@ internal sealed partial class PackageChanges(
     }
 
     /// <summary>Commits the new record and reloads the module. If the old code keeps running, the old record is restored.</summary>
-    /// <param name="isForced">The code may start on data of a later version.</param>
     public async Task ChangeAsync(
-        string module, Installation? old, Installation wanted, PackageExtras extras, bool isForced, CancellationToken cancellationToken)
+        string module, Installation? old, Installation wanted, PackageExtras extras, DataOrder order, CancellationToken cancellationToken)
     {
         var agent = modules.Find(module);
         if (old?.Current.Sha256 != wanted.Current.Sha256)
@@ -117,7 +115,7 @@ internal sealed partial class PackageChanges(
         var replaced = agent?.Plugin;
         var wasRunning = agent?.Current?.Plugin;
         var undo = new Undo(old, planner.ReadValues(module, extras.Options));
-        await CommitIfAllowedAsync(module, wanted, extras, isForced, cancellationToken);
+        await CommitIfAllowedAsync(module, wanted, extras, order, cancellationToken);
         if (extras.Data is not null)
         {
             // This is not undone: the newer code would migrate the restored data, and its own data would be only a copy.
@@ -126,7 +124,8 @@ internal sealed partial class PackageChanges(
             return;
         }
 
-        var data = await CheckDataOrRestoreAsync(PluginOf(module, wanted.Current.Sha256), replaced, undo, isForced, cancellationToken);
+        var plugin = PluginOf(module, wanted.Current.Sha256);
+        var data = await CheckDataOrRestoreAsync(plugin, replaced, undo, order.IsForced, cancellationToken);
         var problem = await LoadAsync(data, cancellationToken);
 
         // Old code that runs is better than new code that does not, on the next manager too. A migration begins only after
@@ -155,13 +154,13 @@ internal sealed partial class PackageChanges(
 
     /// <summary>Like <see cref="ChangeAsync"/>, but the mode is stored first, so that no manager ever lets the new code act.</summary>
     public async Task ChangeObservedAsync(
-        string module, Installation? old, Installation wanted, PackageExtras extras, bool isForced, CancellationToken cancellationToken)
+        string module, Installation? old, Installation wanted, PackageExtras extras, DataOrder order, CancellationToken cancellationToken)
     {
         var wasObserved = modes.IsObserved(module);
         try
         {
             await modes.ObserveAsync(PluginOf(module, wanted.Current.Sha256), cancellationToken);
-            await ChangeAsync(module, old, wanted, extras, isForced, cancellationToken);
+            await ChangeAsync(module, old, wanted, extras, order, cancellationToken);
         }
         catch (CommandException) when (!wasObserved)
         {
@@ -188,37 +187,14 @@ internal sealed partial class PackageChanges(
     public async Task<bool> TryRestoreCopyAsync(
         string module, Installation installation, PackageExtras extras, CancellationToken cancellationToken)
     {
-        var copies = new StoreCopies(env, module);
-        var agent = modules.Find(module);
-        var writes = agent?.Writes ?? new PendingWrites();
-        var isLossless = false;
-        await writes.WhenDone.WaitAsync(cancellationToken);
-
-        // No run starts during a write of its module, so the decision still holds when it is committed.
-        await writes.RunAsync(async () =>
-        {
-            var end = env.Clock() + ExitTimeout;
-            do
-            {
-                await Task.Delay(PollInterval, env.Time, cancellationToken);
-            }
-            while (!copies.IsMigrationUnfinished && MayWrite() && env.Clock() < end);
-
-            isLossless = copies.IsMigrationUnfinished || (!MayWrite() && copies.IsUnchangedSinceMigration());
-            if (isLossless)
-            {
-                await planner.CommitAsync(module, installation, extras, cancellationToken);
-            }
-        });
+        var isLossless = await _guard.TryCommitIfLosslessAsync(
+            module, () => planner.CommitAsync(module, installation, extras, cancellationToken), cancellationToken);
         if (isLossless)
         {
             await plugins.FollowPackagesAsync(module, cancellationToken);
         }
 
         return isLossless;
-
-        bool MayWrite() =>
-            agent?.Runs.Loaded.Any(static run => run.Phase is > RunPhase.Fencing and not (RunPhase.Superseded or RunPhase.Killed)) == true;
     }
 
     /// <summary>Like <see cref="RestoreAsync"/>, for a record whose code may be older than the stored data.</summary>
@@ -235,7 +211,7 @@ internal sealed partial class PackageChanges(
 
         var replaced = modules.Find(plugin.Name)?.Plugin;
         var undo = new Undo(old, planner.ReadValues(plugin.Name, extras.Options));
-        await CommitIfDataFitsAsync(
+        await _guard.CommitIfReadableAsync(
             plugin, isForced, () => planner.CommitAsync(plugin.Name, wanted, extras, cancellationToken), cancellationToken);
         await LoadAsync(await CheckDataOrRestoreAsync(plugin, replaced, undo, isForced, cancellationToken), cancellationToken);
     }
@@ -342,23 +318,6 @@ internal sealed partial class PackageChanges(
             : null;
     }
 
-    /// <summary>Checks the data once more, because the present code may have begun a migration since the command's own check.</summary>
-    private Task CommitIfDataFitsAsync(Plugin plugin, bool isForced, Func<Task> commit, CancellationToken cancellationToken)
-    {
-        return modules.Find(plugin.Name)?.MigrationLock.RunAsync(CheckAndCommitAsync, cancellationToken) ?? commit();
-
-        async Task CheckAndCommitAsync()
-        {
-            if (StoreChange.Of(env.Backend.Store, plugin).FindRefusal(isForced) is { } refusal)
-            {
-                throw refusal;
-            }
-
-            await commit();
-            plugins.Apply(); // A migration that waits for the lock must see the committed code.
-        }
-    }
-
     /// <summary>Checks the data after the commit. A forced change must wait for a running migration before it lowers the version.</summary>
     private async Task<StoreChange> CheckDataOrRestoreAsync(
         Plugin plugin, Plugin? replaced, Undo undo, bool isForced, CancellationToken cancellationToken)
@@ -427,14 +386,26 @@ internal sealed partial class PackageChanges(
             : "";
 
     private async Task CommitIfAllowedAsync(
-        string module, Installation wanted, PackageExtras extras, bool isForced, CancellationToken cancellationToken)
+        string module, Installation wanted, PackageExtras extras, DataOrder order, CancellationToken cancellationToken)
     {
         try
         {
-            // A restored copy replaces the present data, whatever its version.
-            await (extras.Data is null
-                ? CommitIfDataFitsAsync(PluginOf(module, wanted.Current.Sha256), isForced, CommitIfTrustedAsync, cancellationToken)
-                : CommitIfTrustedAsync());
+            if (extras.Data is null)
+            {
+                var plugin = PluginOf(module, wanted.Current.Sha256);
+                await _guard.CommitIfReadableAsync(plugin, order.IsForced, CommitIfTrustedAsync, cancellationToken);
+            }
+            else if (order.Restores)
+            {
+                await CommitIfTrustedAsync();
+            }
+            else if (!await _guard.TryCommitIfLosslessAsync(module, CommitIfTrustedAsync, cancellationToken))
+            {
+                throw new CommandException(
+                    Errno.PermissionDenied,
+                    $"{module} has just finished its migration and may have stored data since, so nothing was changed; "
+                        + "to set that data aside and restore the copy, repeat the command with --restore-data");
+            }
         }
         catch (CommandException error) when (error.Errno is Errno.PermissionDenied or Errno.Busy)
         {

@@ -164,7 +164,7 @@ internal sealed class PackageInstaller(
             client.ThrowIfGone();
             await planner.RecordWaiverAsync(data, order, cancellationToken);
             var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true);
-            await changes.ChangeAsync(module, old, wanted, extras, order.IsForced, cancellationToken);
+            await changes.ChangeAsync(module, old, wanted, extras, order, cancellationToken);
             outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference)
             {
                 Note = Lines(note, DescribeData(data, order, extras), DescribeOptions(extras)),
@@ -407,8 +407,8 @@ internal sealed class PackageInstaller(
                 PreviousOptions = old is null ? null : planner.ReadValues(module, extras.Options),
             };
         await (order.Observes
-            ? changes.ChangeObservedAsync(module, old, wanted, extras, order.Data.IsForced, cancellationToken)
-            : changes.ChangeAsync(module, old, wanted, extras, order.Data.IsForced, cancellationToken));
+            ? changes.ChangeObservedAsync(module, old, wanted, extras, order.Data, cancellationToken)
+            : changes.ChangeAsync(module, old, wanted, extras, order.Data, cancellationToken));
         if (order.Enables)
         {
             await store.SetEnabledAsync(module, isEnabled: true, cancellationToken);

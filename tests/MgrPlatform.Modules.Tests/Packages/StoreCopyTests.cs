@@ -84,6 +84,37 @@ public sealed class StoreCopyTests
     }
 
     [Fact]
+    public async Task A_rollback_needs_its_flag_if_the_migration_finishes_while_the_older_code_is_tried()
+    {
+        await using var host = await PackageHost.StartAsync();
+        var (hold, held) = (Path.Combine(host.Test.Folder, "hold"), Path.Combine(host.Test.Folder, "held"));
+        var pausesLoad = $"while __import__('os').path.exists('{hold}'): open('{held}', 'w').close(); __import__('time').sleep(0.01)";
+        await host.AskAsync("module install", host.Package("1.0.0", more: pausesLoad));
+        const string Waits = """
+            def serve(self): self.set_store('new', 'yes')
+                def migrate_store(self, old):
+                    self.set_store('begun', 'yes')
+                    while not self.get_store('go'): __import__('time').sleep(0.01)
+            """;
+        var upgrade = host.SayAsync("module upgrade hello", Second(host, Waits));
+        await UntilStoredAsync("begun");
+        await File.WriteAllTextAsync(hold, "", Token);
+        var rollback = host.SayAsync("module rollback hello");
+        await Eventually.SeeAsync(() => File.Exists(held), static exists => exists, "loading", Token);
+
+        host.Test.Backend.SetStore(["mgr/hello/go"], "yes");
+        await UntilStoredAsync("new");
+        File.Delete(hold);
+
+        Assert.Contains("repeat the command with --restore-data", (await rollback).Status, StringComparison.Ordinal);
+        Assert.True((await upgrade).IsSuccess);
+        Assert.Equal("yes", host.Test.Backend.Store["mgr/hello/new"]);
+
+        Task UntilStoredAsync(string key) =>
+            host.Test.Backend.UntilAsync(backend => backend.Store.ContainsKey($"mgr/hello/{key}"), key, Eventually.Limit);
+    }
+
+    [Fact]
     public async Task A_wait_that_ends_with_a_failed_migration_does_not_advise_trying_again()
     {
         await using var host = await StartAsync();
