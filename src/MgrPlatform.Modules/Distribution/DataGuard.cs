@@ -25,9 +25,12 @@ internal sealed class DataGuard(HostEnvironment env, ModuleDirectory modules, Mo
 
         async Task CheckAndCommitAsync()
         {
-            if (StoreChange.Of(env.Backend.Store, plugin).FindRefusal(isForced) is { } refusal)
+            var data = StoreChange.Of(env.Backend.Store, plugin);
+            if (data.FindRefusal(isForced) is { } refusal)
             {
-                throw refusal;
+                // The usual advice is --force. A repeated command finds the migration's copy, which is the better way back.
+                var message = $"{data.Conflict}, because a migration has just begun; nothing was changed, so repeat the command";
+                throw data.IsDowngrade ? new CommandException(refusal.Errno, message) : refusal;
             }
 
             await commit();

@@ -22,6 +22,9 @@ internal sealed class PackageInstaller(
     HostEnvironment env, ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, PackageChanges changes,
     PackageReviewer reviewer, UpgradeWatch watch, ChangePlanner planner, ModuleSecrets secrets)
 {
+    private const string NothingRestored =
+        "note: --restore-data has no effect, because this version can use the present data; to return to a copy, export and import it";
+
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan WatchPollInterval = TimeSpan.FromMilliseconds(200);
 
@@ -133,8 +136,9 @@ internal sealed class PackageInstaller(
                     await TryFinishDowngradeAsync(changes.PluginOf(module, old.Current.Sha256), old, cancellationToken);
                 }
 
+                var repeated = $"{module} was already rolled back to {old.Current.Version}; the cluster keeps no older version";
                 return old.RolledBack
-                    ? new PackageOutcome($"{module} was already rolled back to {old.Current.Version}; the cluster keeps no older version")
+                    ? new PackageOutcome(repeated) { Note = order.Restores ? NothingRestored : "" }
                     : throw new CommandException(
                         Errno.NotFound, $"cannot roll back: {module} {old.Current.Version} is the first version installed in this cluster");
             }
@@ -223,11 +227,11 @@ internal sealed class PackageInstaller(
     /// <summary>What happens to the stored data, if the operator may not expect it.</summary>
     private static string DescribeData(StoreChange data, DataOrder order, PackageExtras extras) => extras.Data switch
     {
-        { } copy => $"note: the stored data is replaced with its copy ({copy.Describe()})",
+        { } copy => $"note: the stored data is replaced with its copy ({copy.Describe()})"
+            + (copy.Upload == data.Record.Value?.Copy ? "" : "\nwarning: that copy may be older than the last migration"),
         _ when data.IsDowngrade =>
             $"warning: the stored data of version {data.From} was not converted, and now counts as version {data.To}",
-        _ when order.Restores => "note: --restore-data has no effect, because this version can use the present data; "
-            + "to return to a copy, export and import it",
+        _ when order.Restores => NothingRestored,
         _ => "",
     };
 

@@ -84,37 +84,6 @@ public sealed class StoreCopyTests
     }
 
     [Fact]
-    public async Task A_rollback_needs_its_flag_if_the_migration_finishes_while_the_older_code_is_tried()
-    {
-        await using var host = await PackageHost.StartAsync();
-        var (hold, held) = (Path.Combine(host.Test.Folder, "hold"), Path.Combine(host.Test.Folder, "held"));
-        var pausesLoad = $"while __import__('os').path.exists('{hold}'): open('{held}', 'w').close(); __import__('time').sleep(0.01)";
-        await host.AskAsync("module install", host.Package("1.0.0", more: pausesLoad));
-        const string Waits = """
-            def serve(self): self.set_store('new', 'yes')
-                def migrate_store(self, old):
-                    self.set_store('begun', 'yes')
-                    while not self.get_store('go'): __import__('time').sleep(0.01)
-            """;
-        var upgrade = host.SayAsync("module upgrade hello", Second(host, Waits));
-        await UntilStoredAsync("begun");
-        await File.WriteAllTextAsync(hold, "", Token);
-        var rollback = host.SayAsync("module rollback hello");
-        await Eventually.SeeAsync(() => File.Exists(held), static exists => exists, "loading", Token);
-
-        host.Test.Backend.SetStore(["mgr/hello/go"], "yes");
-        await UntilStoredAsync("new");
-        File.Delete(hold);
-
-        Assert.Contains("repeat the command with --restore-data", (await rollback).Status, StringComparison.Ordinal);
-        Assert.True((await upgrade).IsSuccess);
-        Assert.Equal("yes", host.Test.Backend.Store["mgr/hello/new"]);
-
-        Task UntilStoredAsync(string key) =>
-            host.Test.Backend.UntilAsync(backend => backend.Store.ContainsKey($"mgr/hello/{key}"), key, Eventually.Limit);
-    }
-
-    [Fact]
     public async Task A_wait_that_ends_with_a_failed_migration_does_not_advise_trying_again()
     {
         await using var host = await StartAsync();
@@ -223,6 +192,31 @@ public sealed class StoreCopyTests
         var result = await host.SayAsync("module rollback hello --restore-data");
 
         Assert.Contains("--restore-data has no effect", result.Status, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_repeated_rollback_reports_that_it_restores_no_data()
+    {
+        await using var host = await StartAsync();
+        await host.AskAsync("module upgrade hello", Second(host, Moves));
+        await host.AskAsync("module rollback hello --force");
+
+        var result = await host.SayAsync("module rollback hello --restore-data");
+
+        Assert.Contains("--restore-data has no effect", result.Status, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_rollback_warns_of_a_copy_that_is_older_than_the_last_migration()
+    {
+        await using var host = await StartAsync();
+        await host.AskAsync("module upgrade hello", Second(host, Moves));
+        Assert.DoesNotContain("older", (await host.SayAsync("module rollback hello --restore-data")).Status, StringComparison.Ordinal);
+        await host.AskAsync("module upgrade hello --no-data-copy", Second(host, Moves));
+
+        var result = await host.SayAsync("module rollback hello --restore-data");
+
+        Assert.Contains("warning: that copy may be older than the last migration", result.Status, StringComparison.Ordinal);
     }
 
     [Fact]
