@@ -36,7 +36,7 @@ internal sealed partial class PackageMirror(
     public void Register(FeatureRegistry registry)
     {
         registry.FollowPackages = Follow;
-        registry.IsDroppedPackage = IsDropped;
+        registry.FindPackageVeto = FindVeto;
         registry.Records.Add(PackageRecords.Installations);
         registry.AddStep("packages", () => Sweep(modules.All.SelectMany(static agent => agent.Runs.Folders)));
         registry.BeforeDrain.Add(WhenIdleAsync);
@@ -118,12 +118,28 @@ internal sealed partial class PackageMirror(
     private static bool MayRun(Installation installation, string sha256) =>
         sha256 == installation.Current.Sha256 || sha256 == installation.Previous?.Sha256;
 
-    private bool IsDropped(Plugin plugin)
+    private string? FindVeto(Plugin plugin)
     {
         var sha256 = Installation.ChecksumOf(plugin.Folder);
-        return plugin.Folder == cache.FolderOf(sha256, plugin.Name)
-            && PackageRecords.Installations.Find(env.Backend.Store, plugin.Name).Value is { } installation
-            && !MayRun(installation, sha256);
+        var keys = env.Backend.Store;
+        if (plugin.Folder != cache.FolderOf(sha256, plugin.Name)
+            || PackageRecords.Installations.Find(keys, plugin.Name).Value is not { } installation
+            || sha256 == installation.Current.Sha256)
+        {
+            return null;
+        }
+
+        if (!MayRun(installation, sha256))
+        {
+            return $"this manager has only version {plugin.Version}, which the cluster no longer keeps";
+        }
+
+        // After a downgrade, the previous package is the newer code. The installed one could not read the data that it converts.
+        var data = StoreChange.Of(keys, plugin);
+        return data.To > data.From
+            ? $"this manager has only version {plugin.Version}, which must not migrate the stored data "
+                + $"while {installation.Current.Version} is installed"
+            : null;
     }
 
     /// <summary>Removes from the disk what the cluster has given up and no module runs from.</summary>

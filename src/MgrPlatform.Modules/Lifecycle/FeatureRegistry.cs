@@ -75,8 +75,8 @@ internal sealed class FeatureRegistry(ICallGuard guard)
     /// <summary>Returns the installed packages, which take precedence over the plugin paths.</summary>
     public Func<MirrorState> FollowPackages { get; set; } = static () => new([], [], [], []);
 
-    /// <summary>Whether a plugin is from a package that is neither the installed nor the previous version.</summary>
-    public Func<Plugin, bool> IsDroppedPackage { get; set; } = static _ => false;
+    /// <summary>Why a plugin must not start in place of the module's installed package; null if it may.</summary>
+    public Func<Plugin, string?> FindPackageVeto { get; set; } = static _ => null;
 
     /// <summary>Handles the parameters of <c>call_route</c> for an author's tools, which run no <c>rest</c> module.</summary>
     public Func<JsonElement, CancellationToken, Task<(int Status, byte[] Body)>>? Request { get; set; }

@@ -37,14 +37,10 @@ internal sealed class RunLauncher(HostEnvironment env, FeatureRegistry features,
     /// <summary>Why code that may well load must not start now; null if it may.</summary>
     public string? FindVeto(Plugin plugin)
     {
-        if (features.IsDroppedPackage(plugin))
-        {
-            return $"this manager has only version {plugin.Version}, which the cluster no longer keeps";
-        }
-
         var store = env.Backend.Store;
         var copies = new StoreCopies(env, plugin.Name);
-        return PendingChange.FindConflict(store, plugin)
+        return features.FindPackageVeto(plugin)
+            ?? PendingChange.FindConflict(store, plugin)
             ?? StoreVersionRecord.FindConflict(store, plugin)
             ?? (copies.NeedsCopy(plugin) && copies.FindSizeProblem() is { } problem
                 ? $"{problem}; to migrate it without a copy, run 'ceph module reload {plugin.Name} --no-data-copy'"
