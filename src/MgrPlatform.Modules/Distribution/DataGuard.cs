@@ -46,10 +46,10 @@ internal sealed class DataGuard(HostEnvironment env, ModuleDirectory modules, Mo
         var agent = modules.Find(module);
         var writes = agent?.Writes ?? new PendingWrites();
         var isLossless = false;
-        await writes.WhenDone.WaitAsync(cancellationToken);
+        await writes.DecideAsync(CheckAndCommitAsync, cancellationToken);
+        return isLossless;
 
-        // No run starts during a write of its module, so the decision still holds when it is committed.
-        await writes.RunAsync(async () =>
+        async Task CheckAndCommitAsync()
         {
             var end = env.Clock() + ExitTimeout;
             do
@@ -63,8 +63,7 @@ internal sealed class DataGuard(HostEnvironment env, ModuleDirectory modules, Mo
             {
                 await commit();
             }
-        });
-        return isLossless;
+        }
 
         bool MayWrite() =>
             agent?.Runs.Loaded.Any(static run => run.Phase is > RunPhase.Fencing and not (RunPhase.Superseded or RunPhase.Killed)) == true;

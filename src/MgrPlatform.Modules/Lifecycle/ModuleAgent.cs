@@ -110,6 +110,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <summary>A restore or an import has not finished.</summary>
     public bool AwaitsData => PendingChange.Find(_env.Backend.Store, Name) is { Data: not null };
 
+    /// <summary>Another package is committed together with a copy, which is about to replace the stored data.</summary>
+    public bool AwaitsPackageWithData => PendingChange.Find(_env.Backend.Store, Name) is { Data: not null, Package: not null };
+
     /// <summary>For the trial load of a package: what its installation would change.</summary>
     public PendingChange? TrialChange { get; set; }
 

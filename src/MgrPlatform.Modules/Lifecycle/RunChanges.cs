@@ -108,6 +108,16 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
             await WaitForTurnAsync("writes to its store or options", cancellationToken);
         }
 
+        // A run without a predecessor can write before it opens, from its constructor or an early call.
+        if (_phase <= RunPhase.Fencing)
+        {
+            await agent.Writes.WhenDecided.WaitAsync(cancellationToken);
+            if (IsStopped || agent.AwaitsPackageWithData)
+            {
+                throw Refuse();
+            }
+        }
+
         if (_isOutdated)
         {
             throw new ModuleCallException(
