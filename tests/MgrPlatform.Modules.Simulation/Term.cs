@@ -26,6 +26,7 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
     private readonly TaskCompletionSource<bool> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _ending = new();
     private uint _epoch;
+    private bool _isYielding;
 
     public Manager Manager => manager;
 
@@ -94,6 +95,13 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
 
     public void End(bool isFailover)
     {
+        // A manager stores its decision before it asks for the failover, so the interval also applies if it crashes in between.
+        if (_isYielding)
+        {
+            manager.YieldedAt = world.Time.Now;
+            _isYielding = false;
+        }
+
         _ended.TrySetResult(isFailover);
         _ = _ending.CancelAsync();
     }
@@ -196,7 +204,11 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
 
     public JsonNode? FindCephOption(string name) => null;
 
-    public void WriteClusterLog(ClusterLogEntry entry) => world.History.Note($"    {entry}");
+    public void WriteClusterLog(ClusterLogEntry entry)
+    {
+        world.History.Note($"    {entry}");
+        _isYielding |= entry.Message.Contains("fails over to a standby", StringComparison.Ordinal);
+    }
 
     public void UpdateProgress(ProgressEvent progress)
     {

@@ -42,6 +42,7 @@ public sealed class SimulationTests
     [InlineData("1302254")] // The watch decides to roll back just as the failed version begins its migration.
     [InlineData("1310011")] // A migration finishes while a command prepares to restore the copy from before it.
     [InlineData("1312194")] // A manager that cannot fetch a package has only the previous one, whose store version is higher.
+    [InlineData("1313067")] // A manager crashes between its decision to fail over and the request.
     [InlineData("1313111")] // A run that has not opened yet writes while the restore of a copy waits for the monitors.
     public async Task A_seed_with_a_rare_order_of_events_passes(string seed) =>
         Assert.EndsWith("of which 0 failed\n", await SimulateAsync(seed, "1"), StringComparison.Ordinal);
