@@ -13,7 +13,7 @@ public sealed class InstallTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Package_commands_are_idempotent_and_removal_leaves_nothing_behind()
+    public async Task Package_commands_are_idempotent_and_removal_leaves_only_the_kept_level()
     {
         await using var host = await PackageHost.StartAsync();
 
@@ -39,10 +39,10 @@ public sealed class InstallTests
         await host.AskAsync("module remove hello");
         await host.AskAsync("module remove hello");
         await Eventually.SeeAsync(
-            () => (host.Pieces.Count, host.Test.Backend.Store.Count, host.Test.Host.Modules.Count,
+            () => (host.Pieces.Count, string.Join(' ', host.Test.Backend.Store.Keys), host.Test.Host.Modules.Count,
                 Directory.GetDirectories(host.Cache).Length),
-            static left => left == (0, 0, 0, 0),
-            "nothing is left",
+            static left => left == (0, "mgr/.kept-levels/hello", 0, 0),
+            "only the level is left",
             Token);
         await host.RefusesAsync("hello", null, "no such command");
     }

@@ -14,6 +14,7 @@ public sealed class KeptLevelTests
     private const string Key = "mgr/.kept-levels/hello";
     private const string Record = """{"format":1,"level":"0.7"}""";
     private const string Named = """ "level": "0.7" """;
+    private const string Unnamed = TestManifest.NoLevel;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -23,14 +24,14 @@ public sealed class KeptLevelTests
         await using var first = await PackageHost.StartAsync();
         await first.AskAsync("module install", first.Package("1.0.0", fields: Named));
 
-        var result = await first.SayAsync("module upgrade hello", first.Package("2.0.0"));
+        var result = await first.SayAsync("module upgrade hello", first.Package("2.0.0", fields: Unnamed));
 
         Assert.Equal((0, "", "0.7"), (result.Code, result.Status, await LevelAsync(first)));
         await UntilRecordedAsync(first);
         await using var second = await PackageHost.StartAsync(first);
         Assert.Equal("0.7", await LevelAsync(second));
         await second.AskAsync("module remove hello");
-        await second.AskAsync("module install", second.Package("3.0.0"));
+        await second.AskAsync("module install", second.Package("3.0.0", fields: Unnamed));
         Assert.Equal("0.7", await LevelAsync(second));
     }
 
@@ -38,7 +39,7 @@ public sealed class KeptLevelTests
     public async Task An_upgrade_and_a_rollback_report_the_level_that_they_change()
     {
         await using var host = await PackageHost.StartAsync();
-        await host.AskAsync("module install", host.Package("1.0.0"));
+        await host.AskAsync("module install", host.Package("1.0.0", fields: Unnamed));
 
         var upgrade = await host.SayAsync("module upgrade hello", host.Package("2.0.0", fields: Named));
         await UntilRecordedAsync(host);
@@ -57,13 +58,13 @@ public sealed class KeptLevelTests
         first.Test.Backend.Enable("hello");
         await first.Test.UntilRunningAsync("hello");
 
-        first.Test.WriteFile("hello", "plugin.json", """{"name": "hello", "version": "2", "language": "python"}""");
+        first.Test.WriteFile("hello", "plugin.json", $$"""{"name": "hello", "version": "2", "language": "python" {{Unnamed}} }""");
         Assert.Null(await first.Test.Host.ReloadAsync("hello", Token));
 
         Assert.Equal("0.7", await LevelAsync(first));
         first.Test.Backend.IsStoreDown = false;
         await UntilRecordedAsync(first);
-        await using var second = await PackageHost.StartAsync(first, static path => TestPackage.WriteFolder(path, "2"));
+        await using var second = await PackageHost.StartAsync(first, static path => TestPackage.WriteFolder(path, "2", fields: Unnamed));
         Assert.Equal("0.7", await LevelAsync(second));
     }
 
@@ -71,17 +72,18 @@ public sealed class KeptLevelTests
     public async Task The_installed_version_is_accepted_again_only_with_the_same_files_and_level()
     {
         await using var host = await PackageHost.StartAsync();
-        await host.AskAsync("module install", host.Package("0.9.0"));
+        await host.AskAsync("module install", host.Package("0.9.0", fields: Unnamed));
         await host.AskAsync("module upgrade hello", host.Package("1.0.0", fields: """ "$schema": "urn:mgrp:level:0.7" """));
+        var repacked = host.Package("1.0.0", fields: Unnamed);
 
-        Assert.Matches("is installed already", await host.AskAsync("module upgrade hello --dry-run", host.Package("1.0.0")));
-        Assert.Equal("hello 1.0.0 was installed already and runs", await host.AskAsync("module install", host.Package("1.0.0")));
+        Assert.Matches("is installed already", await host.AskAsync("module upgrade hello --dry-run", repacked));
+        Assert.Equal("hello 1.0.0 was installed already and runs", await host.AskAsync("module install", repacked));
         Assert.Equal("0.7", await LevelAsync(host));
 
         const string Refusal = "a different package of hello 1.0.0";
-        await host.RefusesAsync("module upgrade hello", host.Package("1.0.0", more: "pass"), Refusal);
+        await host.RefusesAsync("module upgrade hello", host.Package("1.0.0", more: "pass", fields: Unnamed), Refusal);
         await host.RefusesAsync("module upgrade hello", host.Package("1.0.0", fields: """ "level": "0.6" """), Refusal);
-        await host.RefusesAsync("module upgrade hello", host.Package("1.0.0", fields: """ "sandbox": {} """), Refusal);
+        await host.RefusesAsync("module upgrade hello", host.Package("1.0.0", fields: $$""" "sandbox": {} {{Unnamed}}"""), Refusal);
         Assert.Matches("from 1.0.0 to 0.9.0", await host.AskAsync("module rollback hello"));
     }
 

@@ -33,7 +33,7 @@ public sealed class StoreCopyTests
     }
 
     [Theory]
-    [InlineData("")]
+    [InlineData(""", "level": "0.6" """)]
     [InlineData(""", "level": "0.8" """)]
     public async Task Below_level_0_9_a_failed_migration_is_repeated_instead_of_being_undone(string level)
     {

@@ -23,7 +23,7 @@ public sealed class StoreVersionTests
         await using var host = await StartAsync();
         var second = Package(host, 2);
         Assert.Matches(
-            "from version 1 to 2, after making a copy.*\nnote: the module's level changes from 0.6 to 0.7\nDry run",
+            "from version 1 to 2, after making a copy.*\nDry run",
             await host.AskAsync("module upgrade hello --dry-run", second));
         Assert.True((bool?)JsonNode.Parse(await host.AskAsync("module upgrade hello --dry-run --format json", second))!["irreversible"]);
 
@@ -223,7 +223,7 @@ public sealed class StoreVersionTests
     }
 
     private static byte[] Package(PackageHost host, int version, string step = Step) => host.Package(
-        $"{version}.0.0", more: step, fields: $$""" "store_version": {{version}}, "level": "0.7", "capabilities": {"store": ["*"]} """);
+        $"{version}.0.0", more: step, fields: $$""" "store_version": {{version}}, "capabilities": {"store": ["*"]} """);
 
     /// <returns>The version of the running code, that of the data, and the <c>from_version</c> of each step that has run.</returns>
     private static async Task<(string Code, int Data, string? Steps)> StateAsync(PackageHost host) => (

@@ -8,7 +8,7 @@ public static class TestPackage
 {
     /// <param name="ballast">Bytes that do not compress.</param>
     /// <param name="more">Lines at the end of its class.</param>
-    /// <param name="fields">More fields of its manifest, as JSON without braces.</param>
+    /// <param name="fields">More fields of its manifest, as JSON without braces. Its level is the newest by default.</param>
     /// <returns>The package's path in <paramref name="folder"/>.</returns>
     public static string Make(string folder, string version, int ballast = 0, string more = "", string fields = "")
     {
@@ -25,9 +25,9 @@ public static class TestPackage
 
     public static void WriteFolder(string plugins, string version, string more = "", string fields = "")
     {
-        TestModuleHost.WriteFile(plugins, "hello", "plugin.json", $$"""
+        TestModuleHost.WriteFile(plugins, "hello", "plugin.json", TestManifest.WithLevel($$"""
             {"name": "hello", "version": "{{version}}", "description": "Greets", "language": "python"{{(fields is "" ? "" : ", ")}}{{fields}} }
-            """);
+            """));
         TestModuleHost.WriteFile(plugins, "hello", "module.py", $"""
             from mgr_module import CLIReadCommand, HandleCommandResult, MgrModule
             class Module(MgrModule):
