@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
@@ -25,28 +26,40 @@ internal sealed class KeyPieces(IModuleBackend backend, TimeProvider time, strin
     public string NewUpload() => $"{time.GetUtcNow().ToUnixTimeSeconds()}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
 
     /// <returns>The number of pieces.</returns>
-    public async Task<int> WriteAsync(string upload, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    public Task<int> WriteAsync(string upload, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
+        WriteAsync(upload, [bytes], cancellationToken);
+
+    /// <param name="parts">The value in parts of any size. They are read while the pieces are sent, so few are in memory at once.</param>
+    /// <returns>The number of pieces.</returns>
+    public async Task<int> WriteAsync(string upload, IEnumerable<ReadOnlyMemory<byte>> parts, CancellationToken cancellationToken)
     {
         var size = MaxPieceSize;
-        while (true)
+        var pieces = 0;
+        foreach (var batch in Join(parts, MaxPieceSize * AtOnce))
         {
-            try
+            var (first, done) = (pieces, 0);
+            while (first == 0 && done == 0)
             {
-                await WritePieceAsync(0, cancellationToken);
-                break;
+                try
+                {
+                    await WritePieceAsync(0, cancellationToken);
+                    done = 1;
+                }
+                catch (CommandException error) when (error.Errno == Errno.FileTooBig && size > MinPieceSize)
+                {
+                    size /= 2; // The monitors' limit is their option, which a manager does not see.
+                }
             }
-            catch (CommandException error) when (error.Errno == Errno.FileTooBig && size > MinPieceSize)
-            {
-                size /= 2; // The monitors' limit is their option, which a manager does not see.
-            }
+
+            var count = (batch.Length + size - 1) / size;
+            await Parallel.ForAsync(done, count, Together(cancellationToken), WritePieceAsync);
+            pieces += count;
+
+            async ValueTask WritePieceAsync(int piece, CancellationToken token) => await backend.KeyAsync(
+                "set", $"{prefix}{upload}/{first + piece}", batch[(piece * size)..Math.Min(batch.Length, (piece + 1) * size)], token);
         }
 
-        var pieces = (bytes.Length + size - 1) / size;
-        await Parallel.ForAsync(1, pieces, Together(cancellationToken), WritePieceAsync);
         return pieces;
-
-        async ValueTask WritePieceAsync(int piece, CancellationToken token) => await backend.KeyAsync(
-            "set", $"{prefix}{upload}/{piece}", bytes[(piece * size)..Math.Min(bytes.Length, (piece + 1) * size)], token);
     }
 
     public async Task ReadAsync(string upload, int pieces, Stream target, long maxBytes, CancellationToken cancellationToken)
@@ -57,6 +70,9 @@ internal sealed class KeyPieces(IModuleBackend backend, TimeProvider time, strin
             await target.WriteAsync(bytes, cancellationToken);
         }
     }
+
+    /// <summary>The most bytes that so many pieces can hold.</summary>
+    public static long CapacityOf(int pieces) => (long)pieces * MaxPieceSize;
 
     /// <summary>Whether the monitors accept a single value of this length. Only an attempt can tell.</summary>
     public async Task<bool> FitsInOneKeyAsync(int length, CancellationToken cancellationToken)
@@ -95,4 +111,29 @@ internal sealed class KeyPieces(IModuleBackend backend, TimeProvider time, strin
 
     public Task RemoveAsync(IEnumerable<string> keys, CancellationToken cancellationToken) =>
         Parallel.ForEachAsync(keys, Together(cancellationToken), async (key, token) => await backend.KeyAsync("rm", key, default, token));
+
+    /// <summary>The same bytes in parts of the given size. Only the last one is shorter.</summary>
+    private static IEnumerable<ReadOnlyMemory<byte>> Join(IEnumerable<ReadOnlyMemory<byte>> parts, int size)
+    {
+        ArrayBufferWriter<byte> batch = new();
+        foreach (var part in parts)
+        {
+            for (var rest = part; !rest.IsEmpty;)
+            {
+                var count = Math.Min(rest.Length, size - batch.WrittenCount);
+                batch.Write(rest.Span[..count]);
+                rest = rest[count..];
+                if (batch.WrittenCount == size)
+                {
+                    yield return batch.WrittenMemory;
+                    batch = new ArrayBufferWriter<byte>(size);
+                }
+            }
+        }
+
+        if (batch.WrittenCount > 0)
+        {
+            yield return batch.WrittenMemory;
+        }
+    }
 }

@@ -124,7 +124,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     {
         // Every command reads its limits from these, and must not parse the module's records each time.
         var (store, stored) = (_env.Backend.Store, _shared.Secrets.GetOptions());
-        if (_lastOptions is { } last && last.Store == store && last.Stored == stored && last.Folder == plugin.Folder)
+        if (_lastOptions is { } last && last.Store.TryGetTarget(out var lastStore)
+            && lastStore == store && last.Stored == stored && last.Folder == plugin.Folder)
         {
             return last.Seen;
         }
@@ -133,7 +134,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             ? change.ApplyTo(stored, Name)
             : stored;
         var seen = FindKeptOptions(plugin).Aggregate(options, (kept, option) => kept.With(StoreKey.Of(Name, option.Key), option.Value));
-        _lastOptions = new SeenOptions(store, stored, plugin.Folder, seen);
+        _lastOptions = new SeenOptions(new(store), stored, plugin.Folder, seen);
         return seen;
     }
 
@@ -261,5 +262,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private Plugin ApplyRecords(Plugin found) =>
         KeptLevel.Apply(ManifestRecord.RefuseIfMissing(found, Loaded?.Plugin, _env.Backend.Store), Loaded, _env.Backend.Store);
 
-    private sealed record SeenOptions(KeySnapshot Store, KeySnapshot Stored, string Folder, KeySnapshot Seen);
+    /// <param name="Store">A strong reference would keep the replaced values of all modules in memory while this module is idle.</param>
+    private sealed record SeenOptions(WeakReference<KeySnapshot> Store, KeySnapshot Stored, string Folder, KeySnapshot Seen);
 }

@@ -111,9 +111,16 @@ internal sealed class RunLauncher(HostEnvironment env, FeatureRegistry features,
     private IEnumerable<KeyValuePair<string, string>> WriteStore(Utf8JsonWriter writer, Plugin plugin, IRunner runner, KeySnapshot store)
     {
         var prefix = StoreKey.PrefixOf(plugin.Name);
+        if (runner.TakesLargeMessages)
+        {
+            writer.WritePropertyName("store");
+            WritePairs(writer, store, prefix);
+            return [];
+        }
+
         var json = JsonBytes.Write(pairs => WritePairs(pairs, store, prefix));
         var room = env.Options.Connection.MessageBytes - writer.BytesCommitted - writer.BytesPending - InitializeReserve;
-        var isIncluded = runner.TakesLargeMessages || json.Length <= room;
+        var isIncluded = json.Length <= room;
         writer.WritePropertyName("store");
         writer.WriteRawValue(isIncluded ? json.Span : "{}"u8, skipInputValidation: true);
         return isIncluded ? [] : store.Below(prefix);

@@ -23,6 +23,8 @@ public sealed record StoreExport(
     /// <summary>A shell or editor that converts the file with the wrong code page changes this text along with the values.</summary>
     internal const string EncodingCheck = "\u00fc\u20ac\u0416";
 
+    private const int ChunkBytes = 64 * 1024;
+
     private static readonly JsonWriterOptions Readable = new()
     {
         Indented = true,
@@ -30,6 +32,7 @@ public sealed record StoreExport(
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
+    /// <param name="bytes">The file, which may be compressed with gzip. The result reads from it, so it must not change.</param>
     /// <exception cref="CommandException">The bytes are not a complete export that this release can read.</exception>
     public static StoreExport Parse(ReadOnlyMemory<byte> bytes) => StoreExportReader.Read(bytes);
 
@@ -37,38 +40,54 @@ public sealed record StoreExport(
     /// <exception cref="CommandException">The file would be larger than <see cref="MaxBytes"/>, so nothing could import it.</exception>
     public byte[] ToBytes()
     {
-        ArrayBufferWriter<byte> buffer = new();
-        using (Utf8JsonWriter json = new(buffer, Readable))
+        var file = new byte[CountFileBytes()];
+        var rest = file.AsMemory();
+        foreach (var chunk in ToChunks())
         {
-            json.WriteStartObject();
-            json.WriteNumber("format", Format);
-            json.WriteString("encoding_check", EncodingCheck);
-            json.WriteString("module", Module);
-            json.WriteNumber("store_version", StoreVersion);
-            if (MigratingFrom is { } from)
-            {
-                json.WriteNumber("migrating_from", from);
-            }
-
-            if (StoredJson is not null)
-            {
-                json.WriteString("stored_json", StoredJson);
-            }
-
-            json.WriteStartObject("values");
-            foreach (var (key, value) in Values.OrderBy(static pair => pair.Key, StringComparer.Ordinal))
-            {
-                WriteValue(json, key, value);
-                RequireRoom(json.BytesCommitted + json.BytesPending);
-            }
-
-            json.WriteEndObject();
-            json.WriteEndObject();
+            chunk.CopyTo(rest);
+            rest = rest[chunk.Length..];
         }
 
+        return file;
+    }
+
+    /// <exception cref="CommandException">The file would be larger than <see cref="MaxBytes"/>, so nothing could import it.</exception>
+    internal int CountFileBytes()
+    {
+        long size = 0;
+        foreach (var chunk in ToChunks())
+        {
+            size += chunk.Length;
+            RequireRoom(size);
+        }
+
+        return (int)size;
+    }
+
+    /// <summary>The file in parts. Each part overwrites the previous one.</summary>
+    internal IEnumerable<ReadOnlyMemory<byte>> ToChunks()
+    {
+        ArrayBufferWriter<byte> buffer = new();
+        using Utf8JsonWriter json = new(buffer, Readable);
+        json.WriteStartObject();
+        WriteHeader(json);
+        json.WriteStartObject("values");
+        foreach (var key in Values.Keys.Order(StringComparer.Ordinal))
+        {
+            WriteValue(json, key, Values[key]);
+            json.Flush();
+            if (buffer.WrittenCount >= ChunkBytes)
+            {
+                yield return buffer.WrittenMemory;
+                buffer.ResetWrittenCount();
+            }
+        }
+
+        json.WriteEndObject();
+        json.WriteEndObject();
+        json.Flush();
         buffer.Write("\n"u8);
-        RequireRoom(buffer.WrittenCount);
-        return buffer.WrittenSpan.ToArray();
+        yield return buffer.WrittenMemory;
     }
 
     private static void WriteValue(Utf8JsonWriter json, string key, byte[] value)
@@ -82,6 +101,23 @@ public sealed record StoreExport(
         json.WriteStartObject(key);
         json.WriteBase64String("base64", value);
         json.WriteEndObject();
+    }
+
+    private void WriteHeader(Utf8JsonWriter json)
+    {
+        json.WriteNumber("format", Format);
+        json.WriteString("encoding_check", EncodingCheck);
+        json.WriteString("module", Module);
+        json.WriteNumber("store_version", StoreVersion);
+        if (MigratingFrom is { } from)
+        {
+            json.WriteNumber("migrating_from", from);
+        }
+
+        if (StoredJson is not null)
+        {
+            json.WriteString("stored_json", StoredJson);
+        }
     }
 
     private void RequireRoom(long size)

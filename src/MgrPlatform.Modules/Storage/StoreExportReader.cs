@@ -1,3 +1,5 @@
+using System.IO.Compression;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
@@ -7,6 +9,7 @@ using MgrPlatform.Modules.Basics;
 namespace MgrPlatform.Modules.Storage;
 
 /// <summary>Reads the file of a <see cref="StoreExport"/>. An import replaces data, so anything doubtful is refused.</summary>
+/// <remarks>It does not use <see cref="JsonDocument"/>, which takes a buffer of up to twice the file's size and never frees it.</remarks>
 internal static class StoreExportReader
 {
     private const string Advice = "create one with 'ceph module export NAME -o FILE'";
@@ -16,21 +19,54 @@ internal static class StoreExportReader
 
     public static StoreExport Read(ReadOnlyMemory<byte> bytes)
     {
-        if (bytes.Length > StoreExport.MaxBytes)
-        {
-            throw Invalid($"the file is too large: the limit for an export is {StoreExport.MaxBytes >> 20} MiB");
-        }
-
-        using var document = ParseJson(ToUtf8(bytes));
+        RequireSize(bytes.Length);
+        var text = ToUtf8(bytes.Span is [0x1f, 0x8b, ..] ? Decompress(bytes) : bytes);
+        CheckSyntax(text.Span);
         try
         {
-            return ReadRoot(document.RootElement);
+            return ReadRoot(MembersOf(text));
         }
         catch (InvalidOperationException)
         {
-            // JsonDocument accepts an escape such as \ud800, and fails only when the string is read.
+            // The syntax check accepts an escape such as \ud800, and fails only when the string is read.
             throw Invalid("the export has a \\u escape that is half of a surrogate pair; write such a value as {\"base64\": \"...\"}");
         }
+    }
+
+    private static void RequireSize(long size)
+    {
+        if (size > StoreExport.MaxBytes)
+        {
+            throw Invalid($"the file is too large: the limit for an export is {StoreExport.MaxBytes >> 20} MiB");
+        }
+    }
+
+    /// <summary>The first pass finds the size, because a buffer that grows needs up to three times the memory.</summary>
+    private static byte[] Decompress(ReadOnlyMemory<byte> packed)
+    {
+        var array = MemoryMarshal.TryGetArray(packed, out var segment) ? segment : packed.ToArray();
+        try
+        {
+            long size = 0;
+            var scratch = new byte[64 * 1024];
+            using var counted = Open();
+            while (counted.Read(scratch) is > 0 and var count)
+            {
+                size += count;
+                RequireSize(size);
+            }
+
+            var file = new byte[size];
+            using var content = Open();
+            content.ReadExactly(file);
+            return file;
+        }
+        catch (InvalidDataException)
+        {
+            throw Invalid("the file is compressed with gzip, but is damaged; copy or export it again");
+        }
+
+        GZipStream Open() => new(new MemoryStream(array.Array!, array.Offset, array.Count), CompressionMode.Decompress);
     }
 
     private static ReadOnlyMemory<byte> ToUtf8(ReadOnlyMemory<byte> bytes)
@@ -56,9 +92,9 @@ internal static class StoreExportReader
         return bytes.Span is [0xef, 0xbb, 0xbf, ..] ? bytes[3..] : bytes;
     }
 
-    private static JsonDocument ParseJson(ReadOnlyMemory<byte> text)
+    private static void CheckSyntax(ReadOnlySpan<byte> text)
     {
-        var content = text.Span.Trim(" \t\r\n"u8);
+        var content = text.Trim(" \t\r\n"u8);
         if (content is not [(byte)'{', ..])
         {
             throw Invalid(content.IsEmpty
@@ -66,25 +102,25 @@ internal static class StoreExportReader
                 : $"the file is not an export, because it does not begin with '{{'; {Advice}");
         }
 
-        JsonDocument document;
         try
         {
-            document = JsonDocument.Parse(text);
+            Utf8JsonReader reader = new(text);
+            while (reader.Read())
+            {
+                reader.Skip();
+            }
         }
         catch (JsonException error)
         {
-            throw Invalid(IsTruncated(text.Span)
+            throw Invalid(IsTruncated(text)
                 ? $"the export is truncated: it ends in line {error.LineNumber + 1}; copy or export it again"
                 : $"the export is not valid JSON at line {error.LineNumber + 1}, byte {error.BytePositionInLine + 1}");
         }
 
         if (!Utf8.IsValid(content))
         {
-            document.Dispose();
             throw Invalid("the file is not valid UTF-8; save it as UTF-8, or export it again with '-o FILE'");
         }
-
-        return document;
     }
 
     /// <summary>Whether more text could make it valid JSON.</summary>
@@ -101,11 +137,11 @@ internal static class StoreExportReader
         }
     }
 
-    private static StoreExport ReadRoot(JsonElement root)
+    private static StoreExport ReadRoot(List<Member> root)
     {
-        if (!root.TryGetProperty("format", out _))
+        if (!root.Exists(static field => field.Name == "format"))
         {
-            throw Invalid(root.EnumerateObject().Any(static field => field.Name.StartsWith(StoreKey.Root, StringComparison.Ordinal))
+            throw Invalid(root.Exists(static field => field.Name.StartsWith(StoreKey.Root, StringComparison.Ordinal))
                 ? $"the file is the output of 'config-key dump', which omits non-ASCII values, and not an export; {Advice}"
                 : $"the file is not an export, because it has no 'format'; {Advice}");
         }
@@ -141,10 +177,10 @@ internal static class StoreExportReader
         return new StoreExport(ReadText(root, "module"), version, migratingFrom, storedJson, ReadValues(root));
     }
 
-    private static void CheckFields(JsonElement root)
+    private static void CheckFields(List<Member> root)
     {
         HashSet<string> seen = [];
-        foreach (var field in root.EnumerateObject())
+        foreach (var field in root)
         {
             if (!Fields.Contains(field.Name))
             {
@@ -158,57 +194,88 @@ internal static class StoreExportReader
         }
     }
 
-    private static Dictionary<string, byte[]> ReadValues(JsonElement root)
+    private static EncodedValues<ReadOnlyMemory<byte>> ReadValues(List<Member> root)
     {
-        if (Find(root, "values") is not { ValueKind: JsonValueKind.Object } members)
+        if (Find(root, "values") is not { Json.Span: [(byte)'{', ..] } members)
         {
             throw Invalid("the export needs 'values', an object with the module's keys");
         }
 
-        Dictionary<string, byte[]> values = [];
-        foreach (var member in members.EnumerateObject())
+        Dictionary<string, ReadOnlyMemory<byte>> values = [];
+        foreach (var (key, json) in MembersOf(members.Json))
         {
-            if (!values.TryAdd(member.Name, ReadValue(member)))
+            _ = ReadValue(key, json); // A bad value must be found before the import begins.
+            if (!values.TryAdd(key, json))
             {
-                throw Invalid($"the export has the key '{ModuleText.Printable(member.Name)}' twice");
+                throw Invalid($"the export has the key '{ModuleText.Printable(key)}' twice");
             }
         }
 
-        return values;
+        return new EncodedValues<ReadOnlyMemory<byte>>(values, ReadValue);
     }
 
-    private static byte[] ReadValue(JsonProperty member)
+    private static byte[] ReadValue(string key, ReadOnlyMemory<byte> json)
     {
-        var value = member.Value;
-        if (value.ValueKind == JsonValueKind.String)
+        var reader = Open(json);
+        if (reader.TokenType == JsonTokenType.String)
         {
-            return Encoding.UTF8.GetBytes(value.GetString()!);
+            var text = new byte[reader.ValueSpan.Length];
+            Array.Resize(ref text, reader.CopyString(text));
+            return text;
         }
 
-        if (value.ValueKind == JsonValueKind.Object
-            && value.GetPropertyCount() == 1
-            && Find(value, "base64") is { ValueKind: JsonValueKind.String } encoded
-            && encoded.TryGetBytesFromBase64(out var bytes))
+        if (reader.TokenType == JsonTokenType.StartObject
+            && MembersOf(json) is [("base64", var encoded)]
+            && Open(encoded) is { TokenType: JsonTokenType.String } base64
+            && base64.TryGetBytesFromBase64(out var bytes))
         {
             return bytes;
         }
 
-        throw Invalid(
-            $"the value of the key '{ModuleText.Printable(member.Name)}' must be a string, or {{\"base64\": \"...\"}} with valid base64");
+        throw Invalid($"the value of the key '{ModuleText.Printable(key)}' must be a string, or {{\"base64\": \"...\"}} with valid base64");
     }
 
-    private static int ReadNumber(JsonElement root, string name) =>
-        Find(root, name) is { ValueKind: JsonValueKind.Number } value && value.TryGetInt32(out var number) && number >= 1
+    private static int ReadNumber(List<Member> root, string name) =>
+        Find(root, name) is { } field && Open(field.Json) is { TokenType: JsonTokenType.Number } value
+            && value.TryGetInt32(out var number) && number >= 1
             ? number
             : throw Invalid($"the export needs '{name}', a whole number of at least 1");
 
-    private static string ReadText(JsonElement root, string name) =>
-        Find(root, name) is { ValueKind: JsonValueKind.String } value && value.GetString() is { Length: > 0 } text
+    private static string ReadText(List<Member> root, string name) =>
+        Find(root, name) is { } field && Open(field.Json) is { TokenType: JsonTokenType.String } value
+            && value.GetString() is { Length: > 0 } text
             ? text
             : throw Invalid($"the export needs '{name}', a string that is not empty");
 
-    private static JsonElement? Find(JsonElement parent, string name) =>
-        parent.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value : null;
+    private static Member? Find(List<Member> root, string name) =>
+        root.FindLast(field => field.Name == name) is { } found && !found.Json.Span.SequenceEqual("null"u8) ? found : null;
+
+    /// <param name="json">A JSON object whose syntax is valid.</param>
+    private static List<Member> MembersOf(ReadOnlyMemory<byte> json)
+    {
+        List<Member> members = [];
+        var reader = Open(json);
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var name = reader.GetString()!;
+            reader.Read();
+            var start = (int)reader.TokenStartIndex;
+            reader.Skip();
+            members.Add(new Member(name, json[start..(int)reader.BytesConsumed]));
+        }
+
+        return members;
+    }
+
+    private static Utf8JsonReader Open(ReadOnlyMemory<byte> json)
+    {
+        Utf8JsonReader reader = new(json.Span);
+        reader.Read();
+        return reader;
+    }
 
     private static CommandException Invalid(string message) => new(Errno.Invalid, message);
+
+    /// <param name="Json">The part of the file that holds its value.</param>
+    private sealed record Member(string Name, ReadOnlyMemory<byte> Json);
 }

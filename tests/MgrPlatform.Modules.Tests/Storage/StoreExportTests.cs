@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Storage;
@@ -57,6 +58,34 @@ public sealed class StoreExportTests
     }
 
     [Fact]
+    public void A_large_file_is_neither_copied_by_parsing_nor_built_in_a_growing_buffer()
+    {
+        const int Size = 16 << 20;
+        var value = Encoding.UTF8.GetBytes(new string('x', Size / 1024));
+        var export = new StoreExport("m", 1, null, null, Enumerable.Range(0, 1024).ToDictionary(static key => $"{key}", _ => value));
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        var file = export.ToBytes();
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, Size, Size + (2 << 20));
+        var read = StoreExport.Parse(file);
+        file.AsSpan().Replace((byte)'x', (byte)'y');
+        Assert.Equal((byte)'y', read.Values["7"][0]);
+    }
+
+    [Fact]
+    public void A_compressed_file_is_read_unless_it_is_damaged_or_expands_beyond_the_limit()
+    {
+        var packed = Compress(Sample);
+        var spaces = Compress(Encoding.UTF8.GetBytes(new string(' ', 1 << 20)));
+
+        Assert.Equal(Sample, StoreExport.Parse(packed).ToBytes());
+        AssertRefused(packed[..(packed.Length / 2)], "truncated");
+        AssertRefused([.. packed[..^8], .. new byte[8]], "damaged");
+        AssertRefused([.. packed, .. Enumerable.Repeat(spaces, 256).SelectMany(static part => part)], "too large");
+    }
+
+    [Fact]
     public void A_file_that_was_converted_with_the_wrong_code_page_is_refused()
     {
         AssertRefused(Encoding.Unicode.GetBytes(Encoding.Latin1.GetString(Sample)), "changed the export's non-ASCII characters");
@@ -93,6 +122,17 @@ public sealed class StoreExportTests
     [InlineData(Head + """, "values": {"a": "sesame\ud800"}}""", "surrogate")]
     public void A_file_that_is_not_a_complete_export_is_refused_with_the_cause(string text, string cause) =>
         AssertRefused(Encoding.UTF8.GetBytes(text), cause);
+
+    private static byte[] Compress(byte[] file)
+    {
+        using var packed = new MemoryStream();
+        using (var gzip = new GZipStream(packed, CompressionLevel.Fastest))
+        {
+            gzip.Write(file);
+        }
+
+        return packed.ToArray();
+    }
 
     private static void AssertRefused(byte[] file, string cause)
     {

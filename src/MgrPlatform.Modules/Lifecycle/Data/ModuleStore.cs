@@ -28,18 +28,18 @@ internal sealed class ModuleStore(IModuleBackend backend, string module)
     }
 
     /// <summary>The keys and their version at one moment.</summary>
+    /// <remarks>The result shares the manager's values. A caller that holds it while they are replaced keeps the old ones in memory.</remarks>
     public async Task<StoreExport> ReadAsync(CancellationToken cancellationToken)
     {
         var store = backend.Store;
-        Dictionary<string, byte[]> values = new(StringComparer.Ordinal);
-        foreach (var (key, text) in store.Below(StoreKey.PrefixOf(module)))
+        var texts = store.Below(StoreKey.PrefixOf(module)).ToDictionary(StringComparer.Ordinal);
+        Dictionary<string, byte[]> binary = new(StringComparer.Ordinal);
+        foreach (var (key, _) in texts.Where(static pair => MayBeBinary(pair.Value)))
         {
-            // The manager's copy has this character in place of bytes that are not UTF-8, which an operator can store.
-            values[key] = text.Contains('\uFFFD', StringComparison.Ordinal)
-                ? (await backend.KeyAsync("get", StoreKey.Of(module, key), default, cancellationToken)).ToArray()
-                : Encoding.UTF8.GetBytes(text);
+            binary[key] = (await FetchAsync(key, cancellationToken)).ToArray();
         }
 
+        var values = new EncodedValues<string>(texts, (key, text) => binary.GetValueOrDefault(key) ?? Encoding.UTF8.GetBytes(text));
         var version = StoreVersionRecord.Records.Find(store, module).Value;
         var form = LevelRecord.Records.Find(store, module).Value?.StoredJson;
         return new StoreExport(module, version?.Version ?? 1, version?.MigratingFrom, form, values);
@@ -48,11 +48,11 @@ internal sealed class ModuleStore(IModuleBackend backend, string module)
     /// <summary>Writes only what differs, so it can be repeated after an interruption. The version is written last.</summary>
     public async Task ReplaceAsync(StoreExport wanted, CancellationToken cancellationToken)
     {
-        var present = await ReadAsync(cancellationToken);
-        var changed = wanted.Values.Keys.Union(present.Values.Keys).Where(key => !IsSame(present, wanted, key));
+        // Only the keys are listed, so that each old value can be freed as soon as it is replaced.
+        List<string> keys = [.. wanted.Values.Keys.Union(Pairs.Select(static pair => pair.Key))];
         await Parallel.ForEachAsync(
-            changed, KeyPieces.Together(cancellationToken), (key, token) => WriteAsync(key, wanted.Values.GetValueOrDefault(key), token));
-        if (wanted.StoredJson is { } form && form != present.StoredJson)
+            keys, KeyPieces.Together(cancellationToken), (key, token) => WriteAsync(key, wanted.Values.GetValueOrDefault(key), token));
+        if (wanted.StoredJson is { } form && form != LevelRecord.Records.Find(backend.Store, module).Value?.StoredJson)
         {
             await LevelRecord.Records.PutAsync(backend, module, new LevelRecord(LevelRecord.CurrentFormat, form), cancellationToken);
         }
@@ -67,8 +67,23 @@ internal sealed class ModuleStore(IModuleBackend backend, string module)
     private static bool IsSame(StoreExport one, StoreExport other, string key) =>
         one.Values.TryGetValue(key, out var first) && other.Values.TryGetValue(key, out var second) && first.SequenceEqual(second);
 
+    /// <summary>The manager's copy has this character in place of bytes that are not UTF-8, which an operator can store.</summary>
+    private static bool MayBeBinary(string text) => text.Contains('\uFFFD', StringComparison.Ordinal);
+
+    private Task<ReadOnlyMemory<byte>> FetchAsync(string key, CancellationToken cancellationToken) =>
+        backend.KeyAsync("get", StoreKey.Of(module, key), default, cancellationToken);
+
+    private async ValueTask<bool> HasAsync(string key, byte[] value, CancellationToken cancellationToken) =>
+        backend.Store.GetValueOrDefault(StoreKey.Of(module, key)) is { } text
+        && (MayBeBinary(text) ? await FetchAsync(key, cancellationToken) : Encoding.UTF8.GetBytes(text)).Span.SequenceEqual(value);
+
     private async ValueTask WriteAsync(string key, byte[]? value, CancellationToken cancellationToken)
     {
+        if (value is not null && await HasAsync(key, value, cancellationToken))
+        {
+            return;
+        }
+
         var stored = StoreKey.Of(module, key);
         await (value is null || Utf8.IsValid(value)
             ? backend.SetStoreAsync(stored, value is null ? null : Encoding.UTF8.GetString(value), cancellationToken)

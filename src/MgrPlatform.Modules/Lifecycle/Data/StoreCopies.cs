@@ -80,17 +80,19 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
     /// <summary>Stores the pieces of a copy. They are swept later, unless a record refers to them by then.</summary>
     public async Task<StoreCopy> UploadAsync(StoreExport data, string reason, CancellationToken cancellationToken)
     {
-        var packed = data.Values.Count == 0 ? [] : Compress(data.ToBytes());
+        _ = data.CountFileBytes(); // A file that is too large is refused before a piece is stored.
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var upload = _pieces.NewUpload();
-        var pieces = packed.Length == 0 ? 0 : await _pieces.WriteAsync(upload, packed, cancellationToken);
+        var pieces = data.Values.Count == 0 ? 0 : await _pieces.WriteAsync(upload, Compress(data, hash), cancellationToken);
+        var checksum = Convert.ToHexStringLower(hash.GetHashAndReset());
         return new StoreCopy(
-            upload, pieces, Checksum(packed), data.StoreVersion, data.Values.Count, env.Time.GetUtcNow(), reason, data.MigratingFrom);
+            upload, pieces, checksum, data.StoreVersion, data.Values.Count, env.Time.GetUtcNow(), reason, data.MigratingFrom);
     }
 
     /// <exception cref="CommandException">Its pieces are missing or damaged.</exception>
     public async Task<StoreExport> LoadAsync(StoreCopy copy, CancellationToken cancellationToken)
     {
-        using var packed = new MemoryStream();
+        using var packed = new MemoryStream((int)Math.Clamp(KeyPieces.CapacityOf(copy.Pieces), 0, StoreExport.MaxBytes / 2));
         await _pieces.ReadAsync(copy.Upload, copy.Pieces, packed, StoreExport.MaxBytes, cancellationToken);
         if (Checksum(packed.GetBuffer().AsSpan(0, (int)packed.Length)) != copy.Sha256)
         {
@@ -102,11 +104,7 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
             return new StoreExport(module, copy.StoreVersion, copy.MigratingFrom, null, new Dictionary<string, byte[]>());
         }
 
-        packed.Position = 0;
-        using var file = new MemoryStream();
-        await using var gzip = new GZipStream(packed, CompressionMode.Decompress);
-        gzip.CopyTo(file);
-        return StoreExport.Parse(file.GetBuffer().AsMemory(0, (int)file.Length));
+        return StoreExport.Parse(packed.GetBuffer().AsMemory(0, (int)packed.Length));
     }
 
     /// <inheritdoc cref="KeyPieces.FitsInOneKeyAsync"/>
@@ -150,15 +148,29 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
 
     private static string Checksum(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
-    private static byte[] Compress(byte[] bytes)
+    /// <summary>The compressed file in parts. Each part overwrites the previous one.</summary>
+    /// <param name="hash">Receives the parts.</param>
+    private static IEnumerable<ReadOnlyMemory<byte>> Compress(StoreExport data, IncrementalHash hash)
     {
         using var packed = new MemoryStream();
-        using (var gzip = new GZipStream(packed, CompressionLevel.Optimal))
+        using (var gzip = new GZipStream(packed, CompressionLevel.Optimal, leaveOpen: true))
         {
-            gzip.Write(bytes);
+            foreach (var chunk in data.ToChunks())
+            {
+                gzip.Write(chunk.Span);
+                yield return Take();
+            }
         }
 
-        return packed.ToArray();
+        yield return Take();
+
+        ReadOnlyMemory<byte> Take()
+        {
+            var part = packed.GetBuffer().AsMemory(0, (int)packed.Position);
+            hash.AppendData(part.Span);
+            packed.Position = 0;
+            return part;
+        }
     }
 
     [LoggerMessage(EventId = 4048, Level = LogLevel.Warning, Message = "Cannot delete an old copy of the store of {Module}: {Reason}")]
