@@ -50,6 +50,9 @@ export function Module({ name }: { name: string }) {
 
   const previous = info?.package?.previous_version;
   const rollback = previous ? { [`Roll back to ${previous}`]: 'module rollback' } : {};
+  // The page may be out of date, and must not undo a version that it does not show.
+  const argumentsOf = (prefix: string): Record<string, string> =>
+    (prefix === 'module rollback' && info?.package ? { module: name, from: info.package.version } : { module: name });
   const actions = module.state === 'disabled'
     ? { Enable: 'mgr module enable' }
     : { Reload: 'module reload', ...rollback, Disable: 'mgr module disable' };
@@ -59,7 +62,7 @@ export function Module({ name }: { name: string }) {
         <h1>{name}</h1><State module={module} /><span class="faint grow">{module.language} {module.version}</span>
         <TimeRange />
         {Object.entries(actions).map(([title, prefix]) => (
-          <button disabled={isReadOnly} onClick={() => ask(prefix, { module: name })}>{title}</button>
+          <button disabled={isReadOnly} onClick={() => ask(prefix, argumentsOf(prefix))}>{title}</button>
         ))}
       </div>
       {info?.description && <p>{info.description}</p>}

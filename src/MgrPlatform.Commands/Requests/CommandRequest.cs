@@ -8,6 +8,9 @@ public sealed record CommandRequest(JsonObject Command, ReadOnlyMemory<byte> Inp
     /// <summary>Whether the client has closed its connection. A slow command checks this before it changes anything.</summary>
     public Func<bool> HasClientGone { get; init; } = static () => false;
 
+    /// <summary>Differs between commands, but not when a client resends one after a failover. Null if the sender never resends.</summary>
+    public string? Id { get; init; }
+
     /// <summary>If set, a module's command runs only if its declaration still has this tag.</summary>
     public string? ExpectedDeclaration { get; init; }
 

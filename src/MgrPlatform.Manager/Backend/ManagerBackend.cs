@@ -130,6 +130,8 @@ public sealed class ManagerBackend(
     public Task SetOptionAsync(string key, string? value, CancellationToken cancellationToken) =>
         Keys.Options.SetAsync(key, value, cancellationToken);
 
+    public Task<KeySnapshot> ReadOwnOptionsAsync(CancellationToken cancellationToken) => Keys.ReadOwnOptionsAsync(cancellationToken);
+
     public Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken) =>
         Keys.Store.SetAsync(key, value, cancellationToken);
 

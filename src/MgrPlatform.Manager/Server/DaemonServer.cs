@@ -359,7 +359,7 @@ public sealed partial class DaemonServer(
             {
                 result = Parse(words) is not { } command
                     ? CommandResult.Failure(Errno.Invalid, "a command must be one JSON object with the key 'prefix'")
-                    : await owner.ExecuteAsync(Request(command, peer, message, out prefix), isTell, _stopping.Token);
+                    : await owner.ExecuteAsync(Request(command, peer, message, transaction, out prefix), isTell, _stopping.Token);
             }
             finally
             {
@@ -408,10 +408,14 @@ public sealed partial class DaemonServer(
         }
     }
 
-    private CommandRequest Request(JsonObject command, ServerPeer peer, Message message, out string prefix)
+    private CommandRequest Request(JsonObject command, ServerPeer peer, Message message, ulong transaction, out string prefix)
     {
         var caller = PeerAccess.CallerOf(peer, (message as MMgrCommand)?.Caller, HasMgrpMonitors());
-        var request = new CommandRequest(command, message.Data, caller) { HasClientGone = () => peer.IsClosed };
+        var request = new CommandRequest(command, message.Data, caller)
+        {
+            HasClientGone = () => peer.IsClosed,
+            Id = peer.IsRelay ? null : $"{peer.Identity.GlobalId}.{transaction}", // A monitor relays with numbers of its own.
+        };
         prefix = request.Prefix;
         return request;
     }

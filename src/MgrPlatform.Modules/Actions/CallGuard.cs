@@ -46,7 +46,7 @@ internal sealed class CallGuard(ActionGate gate, ModuleModes modes) : ICallGuard
             case CallPlan.Librados librados:
                 return await librados.Run();
             case CallPlan.OwnWrite write:
-                await caller.Changes.WriteAsync(write.Write, write.Size, cancellationToken);
+                await caller.Changes.WriteAsync(write.Write, write.Key, write.Size, cancellationToken);
                 return write.Result;
             case CallPlan.OwnChange own:
                 await caller.Changes.WaitForTurnAsync(own.What, cancellationToken);

@@ -1,11 +1,8 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
@@ -14,18 +11,14 @@ using MgrPlatform.Modules.Tables;
 
 namespace MgrPlatform.Modules.Administration;
 
-/// <summary>What the cluster keeps for a module: <c>module options</c> and <c>module purge</c>.</summary>
-internal sealed class StoredSettings(
-    HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleSecrets secrets, ActionLog actionLog,
-    EarlyInspection inspection, PendingChanges changes) : IHostFeature
+/// <summary><c>module options</c>.</summary>
+internal sealed class StoredSettings(HostEnvironment env, ModuleDirectory modules, ModuleSecrets secrets, EarlyInspection inspection)
+    : IHostFeature
 {
     private static readonly string[] Columns = ["name", "type", "value", "default", "allowed", "description"];
 
-    public void Register(FeatureRegistry registry)
-    {
+    public void Register(FeatureRegistry registry) =>
         registry.AddCommands("module options", (request, token) => ListAsync(modules.NamedBy(request), request, token));
-        registry.AddCommands("module purge", (request, token) => PurgeAsync($"{request.Command["module"]}", request, token));
-    }
 
     private async Task<CommandResult> ListAsync(ModuleAgent agent, CommandRequest request, CancellationToken cancellationToken)
     {
@@ -41,96 +34,6 @@ internal sealed class StoredSettings(
             : CommandOutput.Rows(request, Columns, options.Select(option => Row(agent, option, isForPerson: true)));
         return result with { Status = ReloadNote(agent) ?? agent.FindOutdatedHeapLimit() ?? "" };
     }
-
-    private async Task<CommandResult> PurgeAsync(string module, CommandRequest request, CancellationToken cancellationToken)
-    {
-        if (!ManifestReader.NamePattern().IsMatch(module))
-        {
-            return CommandResult.Failure(Errno.Invalid, $"'{module}' is not a valid module name");
-        }
-
-        RequireDisabled(module);
-        if (request.Command["yes_i_really_mean_it"]?.GetValue<bool>() != true)
-        {
-            return CommandResult.Failure(
-                Errno.PermissionDenied, $"this permanently deletes {DescribeData(module)}; add --yes-i-really-mean-it");
-        }
-
-        if (!await PurgeSteps.WaitForWritersAsync(() => HasStoppedAsync(module, cancellationToken), env.Time, cancellationToken))
-        {
-            return CommandResult.Failure(Errno.Busy, $"module '{module}' is still stopping, so nothing was deleted; try again later");
-        }
-
-        await actionLog.WhenSavedAsync(cancellationToken); // A write in progress would bring a page back.
-        RequireDisabled(module);
-        var what = DescribeData(module);
-        await new StoreCopies(env, module).PurgeAsync(cancellationToken);
-        do
-        {
-            // A command for a job can arrive meanwhile, and store that job again.
-            await PurgeSteps.DeleteRecordsAsync(env.Backend, features.Records, module, cancellationToken);
-            if (!await PurgeSteps.WaitForWritersAsync(() => HasStoppedAsync(module, cancellationToken), env.Time, cancellationToken))
-            {
-                return CommandResult.Failure(Errno.Busy, $"the jobs of module '{module}' are still being changed; repeat the command");
-            }
-        }
-        while (JobStore.Records.NamesOf(env.Backend.Store, module).Any());
-
-        actionLog.Forget(module);
-        foreach (var option in KeysOf(module, env.Backend.Options.Keys))
-        {
-            await env.Backend.SetOptionAsync(option, null, cancellationToken);
-        }
-
-        foreach (var key in KeysOf(module, env.Backend.Store.Keys))
-        {
-            await env.Backend.SetStoreAsync(key, null, cancellationToken);
-        }
-
-        return CommandResult.Success($"deleted {what}\n");
-    }
-
-    private void RequireDisabled(string module)
-    {
-        if (env.Backend.EnabledModules.Contains(module))
-        {
-            throw new CommandException(
-                Errno.Busy, $"module '{module}' is enabled; run 'ceph mgr module disable {module}' first");
-        }
-    }
-
-    /// <summary>A disabled module can still write from its <c>shutdown</c>, and the host stores the results of its last work.</summary>
-    private async Task<bool> HasStoppedAsync(string module, CancellationToken cancellationToken)
-    {
-        RequireDisabled(module);
-        if (changes.IsBusy(module))
-        {
-            return false;
-        }
-
-        if (modules.Find(module) is { } agent
-            && (agent.State is ModuleState.Starting or ModuleState.Running or ModuleState.Draining || agent.Runs.Folders.Any()))
-        {
-            return false;
-        }
-
-        var settled = await Task.WhenAll(features.BackgroundWork.Select(work => work.IsSettledAsync(module))).WaitAsync(cancellationToken);
-        return settled.All(static isSettled => isSettled);
-    }
-
-    private string DescribeData(string module)
-    {
-        var backend = env.Backend;
-        var options = KeysOf(module, backend.Options.Keys).Count + StoredSecret.Records.NamesOf(backend.Store, module).Count();
-        var jobs = UnfinishedJobs.Of(backend, module) is [_, ..] unfinished
-            ? $", and {UnfinishedJobs.Describe(unfinished)} without any clean-up"
-            : "";
-        var copies = StoreCopyRecord.Of(backend.Store, module).Copies.Length > 0 ? ", with the copies of its store" : "";
-        return $"{options} option(s) and {KeysOf(module, backend.Store.Keys).Count} key(s) of module '{module}'{copies}{jobs}";
-    }
-
-    private static List<string> KeysOf(string module, IEnumerable<string> keys) =>
-        [.. keys.Where(key => key.StartsWith(StoreKey.PrefixOf(module), StringComparison.Ordinal))];
 
     private string[] Row(ModuleAgent agent, OptionDeclaration option, bool isForPerson)
     {

@@ -55,6 +55,9 @@ public interface IModuleBackend : IClusterStore
     /// <summary>Stored module options, full keys: <c>mgr/&lt;module&gt;/&lt;name&gt;</c>.</summary>
     KeySnapshot Options { get; }
 
+    /// <summary>The options in this manager's own section, <c>mgr.ID</c>. They override what <see cref="SetOptionAsync"/> stores.</summary>
+    Task<KeySnapshot> ReadOwnOptionsAsync(CancellationToken cancellationToken) => Task.FromResult(KeySnapshot.Empty);
+
     /// <summary>A configuration option of Ceph itself as this manager sees it, or null when there is none of that name.</summary>
     JsonNode? FindCephOption(string name);
 

@@ -146,7 +146,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             }
         }
 
-        return new CallPlan.OwnWrite(WriteAsync, value?.Length ?? 0);
+        return new CallPlan.OwnWrite(WriteAsync, $"store/{key}", value?.Length ?? 0);
     }
 
     /// <summary>Modules below level 0.9 rely on such a write being dropped. The others get an error, because it is not stored.</summary>
@@ -205,7 +205,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             }
 
             var result = new RpcReply(writer => writer.WriteString("value", stored));
-            return new CallPlan.OwnWrite(WriteAsync, name.Length + (value?.Length ?? 0), result);
+            return new CallPlan.OwnWrite(WriteAsync, $"option/{name}", name.Length + (value?.Length ?? 0), result);
         }
 
         async Task<CommandResult> SendAsync()

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Packages;
@@ -9,13 +10,40 @@ using MgrPlatform.Modules.Storage;
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>Commits a module's package together with its options and data. The caller holds the module's lock.</summary>
-internal sealed class ChangePlanner(HostEnvironment env, PackageStore store, PendingChanges pending)
+internal sealed class ChangePlanner(HostEnvironment env, ModuleDirectory modules, PackageStore store, PendingChanges pending)
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>ceph-mon commits each key separately, so replacing a large store takes minutes.</summary>
     private static readonly TimeSpan BusyTimeout = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Completes when the module's runs have exited and their last writes are over.</summary>
+    /// <returns>Dispose it to resume the module.</returns>
+    public async Task<IDisposable> SuspendAsync(string module, ModuleInput.Suspend request, CancellationToken cancellationToken)
+    {
+        var agent = modules.Find(module);
+        var suspension = new Lease(() => agent?.Post(new ModuleInput.Resume()));
+        try
+        {
+            await (agent?.RequestAsync(request, cancellationToken) ?? Task.CompletedTask);
+            await (agent is { Current: null } ? agent.Writes.WhenDone.WaitAsync(cancellationToken) : Task.CompletedTask);
+            return suspension;
+        }
+        catch
+        {
+            suspension.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Reads the version from the monitors, because the local copy may be one change behind right after a failover.</summary>
+    public async Task<DataPlan> DecideAsync(Plugin code, DataOrder order, CancellationToken cancellationToken)
+    {
+        var key = StoreVersionRecord.Records.Prefix + code.Name;
+        var version = (await env.Backend.ReadStoreAsync(key, cancellationToken)).GetValueOrDefault(key);
+        return DataPlan.Decide(code, new StoredData(env.Backend.Store.With(key, version), code.Name), order, env.Options.MaxStoreCopyBytes);
+    }
 
     /// <summary>The values that these options have, or are about to get. Null if there are no options.</summary>
     public Dictionary<string, string?>? ReadValues(string module, Dictionary<string, string?>? options)
@@ -26,29 +54,39 @@ internal sealed class ChangePlanner(HostEnvironment env, PackageStore store, Pen
             : options.Keys.ToDictionary(static name => name, name => current.GetValueOrDefault(StoreKey.Of(module, name)));
     }
 
-    /// <summary>The change to store. It takes over the options of one that is not finished, because only one can be in force.</summary>
-    /// <param name="package">See <see cref="PendingChange.Package"/>.</param>
-    public PendingChange Plan(string module, string? package, PackageExtras extras)
+    /// <summary>What a rollback sets the options to. It leaves those that were changed after the upgrade.</summary>
+    public Dictionary<string, string?> ReadRollbackOptions(string module, Installation installed)
     {
-        Dictionary<string, string?> options = new(PendingChange.Find(env.Backend.Store, module)?.Options ?? [], StringComparer.Ordinal);
-        foreach (var (name, value) in extras.Options ?? [])
+        var current = ReadValues(module, installed.Options);
+        return (installed.PreviousOptions ?? [])
+            .Where(option => current?.GetValueOrDefault(option.Key) == installed.Options?.GetValueOrDefault(option.Key))
+            .ToDictionary();
+    }
+
+    /// <summary>The change to store. It takes over the options of one that is not finished, because only one can be in force.</summary>
+    public PendingChange Plan(string module, Dictionary<string, string?>? options, DataPlan? data = null)
+    {
+        Dictionary<string, string?> merged = new(PendingChange.Find(env.Backend.Store, module)?.Options ?? [], StringComparer.Ordinal);
+        foreach (var (name, value) in options ?? [])
         {
-            options[name] = value;
+            merged[name] = value;
         }
 
         var id = $"{env.Time.GetUtcNow().ToUnixTimeMilliseconds()}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
-        return new PendingChange(
-            PendingChange.CurrentFormat, id, package, options.Count > 0 ? options : null, extras.Data, extras.SkipsCopy);
+        return new PendingChange(PendingChange.CurrentFormat, id, null, merged.Count > 0 ? merged : null, data?.Restored)
+        {
+            SkipsCopy = data?.SkipsCopy == true,
+            IsUndo = data?.IsUndo == true,
+        };
     }
 
     /// <param name="installation">Null removes the package.</param>
-    public async Task CommitAsync(string module, Installation? installation, PackageExtras extras, CancellationToken cancellationToken)
+    public async Task CommitAsync(string module, Installation? installation, PendingChange change, CancellationToken cancellationToken)
     {
-        var change = Plan(module, installation?.Current.Sha256, extras);
         var hasChange = change.Options is not null || change.Data is not null;
         if (hasChange)
         {
-            await StoreAsync(module, change, cancellationToken);
+            await StoreAsync(module, change with { Package = installation?.Current.Sha256 }, cancellationToken);
         }
 
         var committed = installation is null ? null : installation with { Change = hasChange ? change.Id : null };
@@ -56,10 +94,9 @@ internal sealed class ChangePlanner(HostEnvironment env, PackageStore store, Pen
         await RemoveOthersAsync(module, change, cancellationToken);
     }
 
-    /// <summary>Replaces the module's data, and leaves its package as it is.</summary>
-    public async Task ImportAsync(string module, PackageExtras extras, CancellationToken cancellationToken)
+    /// <summary>Replaces the data of a suspended module, and leaves its package as it is.</summary>
+    public async Task CommitDataAsync(string module, PendingChange change, CancellationToken cancellationToken)
     {
-        var change = Plan(module, package: null, extras);
         await StoreAsync(module, change, cancellationToken);
         await RemoveOthersAsync(module, change, cancellationToken);
     }
@@ -94,38 +131,6 @@ internal sealed class ChangePlanner(HostEnvironment env, PackageStore store, Pen
 
         return null;
     }
-
-    /// <summary>Decides what happens to the stored data, before anything is changed.</summary>
-    /// <returns>The copy that replaces the data; null if the code starts on the present data.</returns>
-    /// <exception cref="CommandException">The code must not start.</exception>
-    public StoreCopy? ChooseData(StoreChange data, DataOrder order)
-    {
-        var copies = new StoreCopies(env, data.Plugin.Name);
-        var fitting = data.IsDowngrade ? copies.FindReadable(data.Plugin) : null;
-        var isLossless = copies.IsMigrationUnfinished && copies.IsBeforeMigration(fitting);
-        var chosen = order.Restores || (isLossless && !order.IsForced) ? fitting : null;
-        if (chosen is null && data.FindRefusal(order.IsForced) is { } refusal)
-        {
-            var age = copies.IsBeforeMigration(fitting) ? "" : ", which may be older than the last migration";
-            var lack = order.Restores && data.IsDowngrade ? $"no copy of the data has version {data.To} or lower, and " : "";
-            var message = fitting is null
-                ? $"{lack}{refusal.Message}"
-                : $"{data.Conflict}, so nothing was changed; repeat the command with --restore-data to restore its copy "
-                    + $"({fitting.Describe()}{age}), or with --force to start that code although it may misread the data";
-            throw new CommandException(refusal.Errno, message);
-        }
-
-        var makesCopy = chosen is null ? copies.IsCopyDue(data.Plugin) : !isLossless;
-        return makesCopy && !order.SkipsCopy && copies.FindSizeProblem() is { } problem
-            ? throw new CommandException(
-                Errno.FileTooBig, $"{data.Plugin.Name} was not changed, because {problem}; to go on without a copy, add --no-data-copy")
-            : chosen;
-    }
-
-    /// <summary>Records whether the migration that a command causes needs a copy. An earlier command's waiver must not apply.</summary>
-    public Task RecordWaiverAsync(StoreChange data, DataOrder order, CancellationToken cancellationToken) => data.To > data.From
-        ? new StoreCopies(env, data.Plugin.Name).WaiveAsync(order.SkipsCopy ? data.To : null, cancellationToken)
-        : Task.CompletedTask;
 
     private Task StoreAsync(string module, PendingChange change, CancellationToken cancellationToken) =>
         PendingChange.Records.PutAsync(env.Backend, $"{module}/{change.Id}", change, cancellationToken);

@@ -16,18 +16,13 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>The steps that change a module's installed package. The caller holds the module's lock.</summary>
+/// <remarks>Newer code can migrate or write at any time, so it is stopped before a change to older code is decided.</remarks>
 internal sealed partial class PackageChanges(
     HostEnvironment env, ModuleDirectory modules, ModuleRegistry plugins, ModuleCommandTable commands, AgentFactory agents,
     ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, ChangePlanner planner, ModuleArrival arrival,
-    PackageOptions options, VersionWatch versions)
+    PackageOptions options, VersionWatch versions, PackageLocks locks)
 {
-    private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
-
-    private readonly DataGuard _guard = new(env, modules, plugins);
-
-    public PackageLocks Locks { get; } = new();
 
     /// <inheritdoc cref="PackageRecords.Admit"/>
     public string Admit(PackageRecords records, string sha256)
@@ -63,13 +58,15 @@ internal sealed partial class PackageChanges(
             && PackedManifest.AreAlike(present, PluginOf(contents.Name, sha256).Keeping(present.Level.Name));
     }
 
-    /// <summary>Loads the package once, without starting it, and checks that it has the code of the module's unfinished jobs.</summary>
-    public async Task<LoadResult> TryAsync(Plugin plugin, PackageExtras extras, CancellationToken cancellationToken)
+    /// <summary>Finds what would refuse the package before the module is stopped for it, and loads it once without starting it.</summary>
+    public async Task<LoadResult> TryAsync(
+        Plugin plugin, DataOrder order, Dictionary<string, string?> newOptions, CancellationToken cancellationToken)
     {
         var module = plugin.Name;
-        await using var trial = agents.Create(module, plugin);
-        trial.TrialChange = planner.Plan(module, package: null, extras);
-        if (extras.Data is { } copy)
+        var data = await planner.DecideAsync(plugin, order, cancellationToken);
+        await using var trial = data.Refusal is { } refusal ? throw refusal : agents.Create(module, plugin);
+        trial.TrialChange = planner.Plan(module, newOptions, data);
+        if (data.Restored is { } copy)
         {
             // This also proves that the copy is whole, before the module is stopped for it.
             var values = (await new StoreCopies(env, module).LoadAsync(copy, cancellationToken)).Values;
@@ -101,119 +98,128 @@ internal sealed partial class PackageChanges(
         return result;
     }
 
-    /// <summary>Commits the new record and reloads the module. If the old code keeps running, the old record is restored.</summary>
-    public async Task ChangeAsync(
-        string module, Installation? old, Installation wanted, PackageExtras extras, DataOrder order, CancellationToken cancellationToken)
+    /// <summary>Commits the new record and reloads the module. If the new code does not load, the old record is restored.</summary>
+    public async Task<DataPlan> ChangeAsync(PackageChange change, Installation? old, CancellationToken cancellationToken)
     {
+        var (module, wanted) = (change.Code.Name, change.Wanted!.Current);
         var agent = modules.Find(module);
-        if (old?.Current.Sha256 != wanted.Current.Sha256)
+        if (old?.Current.Sha256 != wanted.Sha256)
         {
             agent?.Runs.Failures.Clear(); // This package may have failed in an earlier attempt.
-            agent?.Log.Write(LogLevel.Information, ModuleLog.HostSource, $"changing to version {wanted.Current.Version}");
+            agent?.Log.Write(LogLevel.Information, ModuleLog.HostSource, $"changing to version {wanted.Version}");
         }
 
-        var replaced = agent?.Plugin;
         var wasRunning = agent?.Current?.Plugin;
-        var undo = new Undo(old, planner.ReadValues(module, extras.Options));
-        await CommitIfAllowedAsync(module, wanted, extras, order, cancellationToken);
-        if (extras.Data is not null)
+        var oldOptions = planner.ReadValues(module, change.Options);
+        DataPlan data;
+        string? problem;
+        try
         {
-            // This is not undone: the newer code would migrate the restored data, and its own data would be only a copy.
-            await plugins.FollowPackagesAsync(module, cancellationToken);
-            await SweepAsync(() => old?.Packages ?? [], cancellationToken);
-            return;
+            (data, problem) = await CommitAsync(change, cancellationToken);
+        }
+        catch (CommandException error) when (error.Errno is Errno.PermissionDenied or Errno.Busy)
+        {
+            await SweepAsync(() => [wanted], cancellationToken); // Its key has lost the cluster's trust since the upload.
+            throw;
         }
 
-        var plugin = PluginOf(module, wanted.Current.Sha256);
-        var data = await CheckDataOrRestoreAsync(plugin, replaced, undo, order.IsForced, cancellationToken);
-        var problem = await LoadAsync(data, cancellationToken);
-
-        // Old code that runs is better than new code that does not, on the next manager too. A migration begins only after
-        // the new code has loaded, so this never restores old code on newer data.
-        // A constructor that changes the cluster has the old code stopped before it can fail.
+        // Old code that runs is better than new code that does not, on the next manager too. It may have been stopped for the load.
+        // A restore is not undone: the newer code would migrate the restored data, and its own data would be only a copy.
         var hasFailed = agent?.State is ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported;
         var working = modules.Find(module)?.Current?.Plugin ?? (hasFailed ? wasRunning : null);
-        var isRefused = problem is not null && working is not null && working.Folder != cache.FolderOf(wanted.Current.Sha256, module);
-        if (isRefused)
+        var refusal = data.Refusal;
+        if (problem is not null && data.Restored is null && working is not null && working.Folder != change.Code.Folder)
         {
-            if (data.IsDowngrade)
+            if (data.Lowered is not null)
             {
                 // The older code never ran, so the restored code must not migrate the data a second time.
-                await StoreVersionRecord.Records.PutAsync(env.Backend, module, data.Record.Value, cancellationToken);
+                await StoreVersionRecord.Records.PutAsync(env.Backend, module, data.Data.Record.Value, cancellationToken);
             }
 
-            await RestoreAsync(module, old, new PackageExtras(undo.Options), cancellationToken);
+            var undo = new PackageChange(working, old, new DataOrder(DataOrder.Kind.Return), oldOptions);
+            refusal = (await CommitAsync(undo, cancellationToken)).Data.Refusal is null
+                ? NotLoaded(module, wanted.Version, "the previous version was restored and reloaded", problem)
+                : null;
         }
 
-        await SweepAsync(() => [.. old?.Packages ?? [], wanted.Current], cancellationToken);
-        if (isRefused)
-        {
-            throw NotLoaded(module, wanted.Current.Version, "the previous version was restored and reloaded", problem!);
-        }
+        await SweepAsync(() => [.. old?.Packages ?? [], wanted], cancellationToken);
+        return refusal is null ? data : throw refusal;
     }
 
     /// <summary>Like <see cref="ChangeAsync"/>, but the mode is stored first, so that no manager ever lets the new code act.</summary>
-    public async Task ChangeObservedAsync(
-        string module, Installation? old, Installation wanted, PackageExtras extras, DataOrder order, CancellationToken cancellationToken)
+    public async Task<DataPlan> ChangeObservedAsync(PackageChange change, Installation? old, CancellationToken cancellationToken)
     {
+        var module = change.Code.Name;
         var wasObserved = modes.IsObserved(module);
         try
         {
-            await modes.ObserveAsync(PluginOf(module, wanted.Current.Sha256), cancellationToken);
-            await ChangeAsync(module, old, wanted, extras, order, cancellationToken);
+            await modes.ObserveAsync(change.Code, cancellationToken);
+            return await ChangeAsync(change, old, cancellationToken);
         }
         catch (CommandException) when (!wasObserved)
         {
             // A plugin folder of that name may still be running, and must not stay in observe mode.
-            if ((await store.ReadAsync(cancellationToken)).Find(module)?.Current.Sha256 != wanted.Current.Sha256)
+            if ((await store.ReadAsync(cancellationToken)).Find(module)?.Current.Sha256 != change.Wanted!.Current.Sha256)
             {
                 await modes.ActAsync(module, cancellationToken);
-                await SweepAsync(() => [wanted.Current], cancellationToken);
+                await SweepAsync(() => [change.Wanted.Current], cancellationToken);
             }
 
             throw;
         }
     }
 
-    /// <summary>Commits a record that was in force before, or none, without checks, and reloads the module.</summary>
-    public async Task RestoreAsync(string module, Installation? installation, PackageExtras extras, CancellationToken cancellationToken)
+    /// <summary>Suspends newer code, decides about the data, commits, and loads the committed code.</summary>
+    /// <returns>The decision, which may be a refusal, and the reason why the committed code does not run.</returns>
+    public async Task<(DataPlan Data, string? Problem)> CommitAsync(PackageChange change, CancellationToken cancellationToken)
     {
-        await planner.CommitAsync(module, installation, extras, cancellationToken);
-        await plugins.FollowPackagesAsync(module, cancellationToken);
+        var module = change.Code.Name;
+        DataPlan data;
+        Task<string?> load;
+        using (await SuspendNewerCodeAsync(change, cancellationToken))
+        {
+            data = await planner.DecideAsync(change.Code, change.Order, cancellationToken);
+            if (data.Refusal is not null)
+            {
+                return (data, null);
+            }
+
+            await StoreAsync(change, data, cancellationToken);
+
+            // The request for the load precedes the resumption, so that the replaced code gets no further run.
+            load = data.Lowered is null
+                ? plugins.FollowPackagesAsync(module, cancellationToken)
+                : plugins.ReloadAsync(module, cancellationToken);
+        }
+
+        return (data, await load);
     }
 
-    /// <summary>Like <see cref="RestoreAsync"/> with the copy from before a migration, unless that would lose a write.</summary>
-    /// <returns>False if the module has stored something since its migration, or still has a run that could.</returns>
-    public async Task<bool> TryRestoreCopyAsync(
-        string module, Installation installation, PackageExtras extras, CancellationToken cancellationToken)
+    /// <summary>Completes a forced command that was interrupted after it had changed the package, but not yet the data's version.</summary>
+    public async Task<bool> TryFinishDowngradeAsync(Plugin plugin, Installation? installed, CancellationToken cancellationToken)
     {
-        var isLossless = await _guard.TryCommitIfLosslessAsync(
-            module, () => planner.CommitAsync(module, installation, extras, cancellationToken), cancellationToken);
-        if (isLossless)
+        var change = new PackageChange(plugin, installed, new DataOrder(DataOrder.Kind.Return, IsForced: true));
+        return (await planner.DecideAsync(plugin, change.Order, cancellationToken)).IsDowngrade
+            && (await CommitAsync(change, cancellationToken)).Data.IsDowngrade;
+    }
+
+    /// <param name="uncovered">The plugin directory that takes the package's place, if there is one.</param>
+    public async Task RemoveAsync(string module, Plugin? uncovered, bool isForced, CancellationToken cancellationToken)
+    {
+        if (uncovered is not { Problem: null })
         {
+            await planner.CommitAsync(module, installation: null, planner.Plan(module, options: null), cancellationToken);
             await plugins.FollowPackagesAsync(module, cancellationToken);
+            return;
         }
 
-        return isLossless;
-    }
-
-    /// <summary>Like <see cref="RestoreAsync"/>, for a record whose code may be older than the stored data.</summary>
-    /// <param name="plugin">The code that runs once <paramref name="wanted"/> is committed.</param>
-    /// <exception cref="CommandException">The data is newer, and <paramref name="old"/> stays in force.</exception>
-    public async Task ReturnToAsync(
-        Plugin plugin, Installation? old, Installation? wanted, PackageExtras extras, bool isForced, CancellationToken cancellationToken)
-    {
-        var data = await StoreChange.ReadAsync(env.Backend, plugin, cancellationToken);
-        if (data.FindRefusal(isForced) is { } refusal)
+        var change = new PackageChange(uncovered, Wanted: null, new DataOrder(DataOrder.Kind.Return, isForced));
+        var data = await planner.DecideAsync(uncovered, change.Order, cancellationToken);
+        data = data.Refusal is null ? (await CommitAsync(change, cancellationToken)).Data : data;
+        if (data.Refusal is { } refusal)
         {
-            throw new CommandException(refusal.Errno, refusal.Message + (wanted is null && data.IsDowngrade ? OfferCopy(plugin) : ""));
+            throw new CommandException(refusal.Errno, refusal.Message + OfferCopy(data));
         }
-
-        var replaced = modules.Find(plugin.Name)?.Plugin;
-        var undo = new Undo(old, planner.ReadValues(plugin.Name, extras.Options));
-        await _guard.CommitIfReadableAsync(
-            plugin, isForced, () => planner.CommitAsync(plugin.Name, wanted, extras, cancellationToken), cancellationToken);
-        await LoadAsync(await CheckDataOrRestoreAsync(plugin, replaced, undo, isForced, cancellationToken), cancellationToken);
     }
 
     /// <summary>Deletes these packages from the monitors, unless a record still refers to them.</summary>
@@ -221,7 +227,7 @@ internal sealed partial class PackageChanges(
     {
         try
         {
-            await store.SweepAsync(packages(), Locks.WatchOtherModules(), cancellationToken);
+            await store.SweepAsync(packages(), locks.WatchOtherModules(), cancellationToken);
         }
         catch (CommandException error)
         {
@@ -268,31 +274,29 @@ internal sealed partial class PackageChanges(
             return outcome with { Summary = $"{outcome.Summary}, but another command has since {successor}" };
         }
 
-        var data = StoreChange.Of(env.Backend.Store, plugin);
         var sourceNote = modules.Find(module)?.Availability.SourceNote is { Length: > 0 } note ? $"note: {note}" : "";
-        var migration = data.Record.Value?.MigratingFrom is not null && !env.Backend.EnabledModules.Contains(module)
+        var migration = StoreVersionRecord.Records.Find(env.Backend.Store, module).Value?.MigratingFrom is not null
+            && !env.Backend.EnabledModules.Contains(module)
             ? "warning: the migration of the stored data is unfinished, and runs again when the module is enabled"
             : "";
-        string[] notes = [outcome.Note, migration, sourceNote];
         return outcome with
         {
             Summary = outcome.Summary + state,
             Warnings = [.. outcome.Warnings, .. versions.FindStandbyProblems(module)],
-            Note = string.Join('\n', notes.Where(static line => line.Length > 0)),
-            Failure = isCaller ? null : FindUnfinished(data),
+            Note = PackageOutcome.Lines(outcome.Note, migration, sourceNote),
+            Failure = isCaller ? null : FindUnfinished(plugin),
         };
     }
 
     /// <summary>A removal has no <c>--restore-data</c>, so the operator must import the copy.</summary>
-    private string OfferCopy(Plugin plugin)
+    private string OfferCopy(DataPlan data)
     {
-        var copies = new StoreCopies(env, plugin.Name);
-        if (copies.FindReadable(plugin) is not { } copy)
+        if (data.Fitting is not { } copy)
         {
             return "";
         }
 
-        var export = $"ceph module export {plugin.Name} --copy {copies.NumberOf(copy)}";
+        var export = $"ceph module export {data.Code.Name} --copy {data.Data.NumberOf(copy)}";
         return env.Options.Hints.Adapt(
             $". To run it on its own data ({copy.Describe()}), save that with '{export} -o FILE', disable the module, "
                 + "remove it with --force, import the file, and enable it");
@@ -301,82 +305,73 @@ internal sealed partial class PackageChanges(
     /// <summary>The wait for a module holds no lock, so its result can be about other code. Null if this package is installed.</summary>
     private string? DescribeSuccessor(Plugin plugin) => PackageRecords.Installations.Find(env.Backend.Store, plugin.Name) switch
     {
+        _ when plugin.Folder != cache.FolderOf(Installation.ChecksumOf(plugin.Folder), plugin.Name) => null, // It is a plugin directory.
         { Exists: false } => "removed the package",
         { Value.Current: { } current } when cache.FolderOf(current.Sha256, plugin.Name) != plugin.Folder => $"changed to {current.Version}",
         _ => null,
     };
 
-    private string? FindUnfinished(StoreChange data)
+    private string? FindUnfinished(Plugin plugin)
     {
-        if (PendingChange.Find(env.Backend.Store, data.Plugin.Name) is { Data: not null })
+        if (PendingChange.Find(env.Backend.Store, plugin.Name) is { Data: not null })
         {
             return "the stored data has not been restored yet; the manager keeps trying, and 'ceph health detail' shows any obstacle";
         }
 
-        return data.IsPending && env.Backend.EnabledModules.Contains(data.Plugin.Name)
-            ? $"the migration of the stored data to version {data.To} has not finished; it runs again if the module restarts"
+        var version = StoreVersionRecord.VersionOf(plugin);
+        return StoreVersionRecord.FindMigration(env.Backend.Store, plugin) is not null && env.Backend.EnabledModules.Contains(plugin.Name)
+            ? $"the migration of the stored data to version {version} has not finished; it runs again if the module restarts"
             : null;
     }
 
-    /// <summary>Checks the data after the commit. A forced change must wait for a running migration before it lowers the version.</summary>
-    private async Task<StoreChange> CheckDataOrRestoreAsync(
-        Plugin plugin, Plugin? replaced, Undo undo, bool isForced, CancellationToken cancellationToken)
+    /// <returns>Null for an ordinary upgrade, whose old code can make the data no newer than the new code reads.</returns>
+    private async Task<IDisposable?> SuspendNewerCodeAsync(PackageChange change, CancellationToken cancellationToken)
     {
-        var isOlder = replaced is not null && StoreVersionRecord.VersionOf(plugin) < StoreVersionRecord.VersionOf(replaced);
-        var isSettled = !isOlder || await WaitForReplacedCodeAsync(plugin, cancellationToken);
-        var data = StoreChange.Of(env.Backend.Store, plugin);
-        var refusal = isSettled
-            ? data.FindRefusal(isForced)
-            : new CommandException(Errno.Busy, $"{plugin.Name} is migrating its stored data, so nothing was changed; try again later");
-        if (refusal is not null)
+        var (module, version) = (change.Code.Name, StoreVersionRecord.VersionOf(change.Code));
+        bool IsNewer(Plugin? code) => code is not null && StoreVersionRecord.VersionOf(code) > version;
+        var isDataNewer = new StoredData(env.Backend.Store, module).Version > version;
+        if (modules.Find(module) is not { } agent
+            || !(isDataNewer || IsNewer(agent.Plugin) || agent.Runs.Loaded.Any(run => IsNewer(run.Plugin))))
         {
-            await RestoreAsync(plugin.Name, undo.Installation, new PackageExtras(undo.Options), cancellationToken);
-            throw refusal;
+            return null;
         }
 
-        return data;
+        // If the newer code has failed to load, the older code still runs. A forced change gets wholly converted data, if it can.
+        var kept = !isDataNewer && agent.Current is { IsOpen: true } current && !IsNewer(current.Plugin) ? current : null;
+        var request = new ModuleInput.Suspend(kept?.Number, FinishesMigration: change.Order is { IsForced: true, Restores: false });
+        return await planner.SuspendAsync(module, request, cancellationToken);
     }
 
-    /// <summary>Waits until no code other than the committed <paramref name="plugin"/> can change the version of the data.</summary>
-    /// <returns>False after a timeout.</returns>
-    private async Task<bool> WaitForReplacedCodeAsync(Plugin plugin, CancellationToken cancellationToken)
+    private async Task StoreAsync(PackageChange change, DataPlan data, CancellationToken cancellationToken)
     {
-        // Loads take turns, so after this one the replaced code gets no new run.
-        await plugins.FollowPackagesAsync(plugin.Name, cancellationToken);
-        var end = env.Clock() + MigrationTimeout;
-        while (modules.Find(plugin.Name) is { } agent && MayMigrate(agent))
+        var module = change.Code.Name;
+        var isCommand = change.Order.Source == DataOrder.Kind.Command;
+        if (isCommand && data.To > data.From)
         {
-            if (env.Clock() > end)
+            // An earlier command's waiver must not apply.
+            await new StoreCopies(env, module).WaiveAsync(data.SkipsCopy ? data.To : null, cancellationToken);
+        }
+
+        // Once 'trust rm' has returned, no package that relies on that key is committed.
+        using (isCommand ? await locks.Trust.EnterAsync(cancellationToken) : null)
+        {
+            if (isCommand)
             {
-                return false;
+                Admit(await store.ReadAsync(cancellationToken), change.Wanted!.Current.Sha256);
+                mirror.Have(module, change.Wanted.Current.Sha256);
             }
 
-            await Task.Delay(PollInterval, env.Time, cancellationToken);
-        }
-
-        return true;
-
-        // A run's last write of the version can outlive it, but is over before another run opens.
-        bool MayMigrate(ModuleAgent agent) =>
-            agent.Runs.Loaded.Any(run => run.Plugin.Folder != plugin.Folder && run.Phase <= RunPhase.Migrating)
-            || (agent.Current is not { IsOpen: true } && !agent.Writes.WhenDone.IsCompleted);
-    }
-
-    /// <returns>Null when the committed code runs, or else the reason why it does not.</returns>
-    private async Task<string?> LoadAsync(StoreChange data, CancellationToken cancellationToken)
-    {
-        var module = data.Plugin.Name;
-        if (!data.IsDowngrade)
-        {
-            return await plugins.FollowPackagesAsync(module, cancellationToken);
+            await planner.CommitAsync(module, change.RecordFor(data), planner.Plan(module, change.Options, data), cancellationToken);
         }
 
         // The package is committed first. In the other order, a failover in between would let the newer code migrate again.
-        await StoreVersionRecord.Records.PutAsync(env.Backend, module, data.Lowered, cancellationToken);
-        var news = $"--force lowered the version of the stored data from {data.From} to {data.To}, without converting the data";
-        modules.Find(module)?.Log.Write(LogLevel.Warning, ModuleLog.HostSource, news);
-        env.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "warning", $"Module {module}: {news}"));
-        return await plugins.ReloadAsync(module, cancellationToken);
+        if (data.Lowered is { } lowered)
+        {
+            await StoreVersionRecord.Records.PutAsync(env.Backend, module, lowered, cancellationToken);
+            var news = $"--force lowered the version of the stored data from {data.From} to {data.To}, without converting the data";
+            modules.Find(module)?.Log.Write(LogLevel.Warning, ModuleLog.HostSource, news);
+            env.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "warning", $"Module {module}: {news}"));
+        }
     }
 
     /// <summary>A job can start after the trial load, and it never prevents an automatic rollback.</summary>
@@ -385,51 +380,10 @@ internal sealed partial class PackageChanges(
             ? $", but it has no code for {UnfinishedJobs.Describe(missing)}; see 'ceph module job ls {module}'"
             : "";
 
-    private async Task CommitIfAllowedAsync(
-        string module, Installation wanted, PackageExtras extras, DataOrder order, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (extras.Data is null)
-            {
-                var plugin = PluginOf(module, wanted.Current.Sha256);
-                await _guard.CommitIfReadableAsync(plugin, order.IsForced, CommitIfTrustedAsync, cancellationToken);
-            }
-            else if (order.Restores)
-            {
-                await CommitIfTrustedAsync();
-            }
-            else if (!await _guard.TryCommitIfLosslessAsync(module, CommitIfTrustedAsync, cancellationToken))
-            {
-                throw new CommandException(
-                    Errno.PermissionDenied,
-                    $"{module} has just finished its migration and may have stored data since, so nothing was changed; "
-                        + "to set that data aside and restore the copy, repeat the command with --restore-data");
-            }
-        }
-        catch (CommandException error) when (error.Errno is Errno.PermissionDenied or Errno.Busy)
-        {
-            await SweepAsync(() => [wanted.Current], cancellationToken);
-            throw;
-        }
-
-        // Once 'trust rm' has returned, no package that relies on that key is committed.
-        async Task CommitIfTrustedAsync()
-        {
-            using var locked = await Locks.Trust.EnterAsync(cancellationToken);
-            Admit(await store.ReadAsync(cancellationToken), wanted.Current.Sha256);
-            mirror.Have(module, wanted.Current.Sha256);
-            await planner.CommitAsync(module, wanted, extras, cancellationToken);
-        }
-    }
-
     private CommandException NotLoaded(string module, string version, string effect, string problem) => new(
         Errno.Invalid, $"{module} {version} does not load on mgr.{env.Backend.Identity.ManagerId}, so {effect}: {problem}");
 
     [LoggerMessage(
         EventId = 4042, Level = LogLevel.Warning, Message = "Cannot delete unused packages from the monitors: {Reason}")]
     private static partial void NotSwept(ILogger logger, string reason);
-
-    /// <summary>The record and the values of the options before a change.</summary>
-    private sealed record Undo(Installation? Installation, Dictionary<string, string?>? Options);
 }

@@ -3,6 +3,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Settings;
@@ -14,7 +15,7 @@ namespace MgrPlatform.Modules.Distribution;
 /// <summary><c>module install|upgrade|rollback|remove|search|index|trust|export|import</c>. Changes are written to the audit log.</summary>
 internal sealed class PackageCommands(
     HostEnvironment env, PackageOptions options, ModuleDirectory modules, PackageStore store, PackageMirror mirror,
-    PackageInstaller installer, StoreTransfer transfer) : IHostFeature
+    PackageInstaller installer, PackageRollback rollback, StoreTransfer transfer, PackageLocks locks) : IHostFeature
 {
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan OperationTimeout = TimeSpan.FromMinutes(20);
@@ -46,7 +47,22 @@ internal sealed class PackageCommands(
         return Flag(request, name);
     }
 
+    /// <summary>A command that fails may have made copies too, so the note is added to every reply.</summary>
     private async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        var before = StoreCopyRecord.Records.List(env.Backend.Store).ToList();
+        var result = await RunAsync(request, cancellationToken);
+        var named = Text(request, "module")?.Split('@')[0];
+        var evictions =
+            from old in before
+            where old.Name == named || (named is null && request.Prefix == "module install")
+            let now = StoreCopyRecord.Records.Find(env.Backend.Store, old.Name).Value
+            from copy in now is null ? [] : old.Record.FindEvicted(now)
+            select $"note: {old.Name}: {StoreCopies.DescribeEviction(copy)}";
+        return result with { Status = PackageOutcome.Lines([result.Status, .. evictions]) };
+    }
+
+    private async Task<CommandResult> RunAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(OperationTimeout);
@@ -83,7 +99,7 @@ internal sealed class PackageCommands(
     private static bool Flag(CommandRequest request, string name) => request.Command[name]?.GetValue<bool>() == true;
 
     private static DataOrder ReadDataOrder(CommandRequest request) =>
-        new(AdminFlag(request, "force"), AdminFlag(request, "restore_data"), AdminFlag(request, "no_data_copy"));
+        new(DataOrder.Kind.Command, AdminFlag(request, "force"), AdminFlag(request, "restore_data"), AdminFlag(request, "no_data_copy"));
 
     private static CommandResult ListTrust(CommandRequest request, PackageRecords records)
     {
@@ -122,10 +138,11 @@ internal sealed class PackageCommands(
         {
             "module install" or "module upgrade" =>
                 await installer.InstallAsync(await OrderAsync(request, client.Token), client, cancellationToken),
-            "module rollback" => await installer.RollBackAsync(
-                Text(request, "module")!, AdminFlag(request, "grant"), ReadDataOrder(request), client, cancellationToken),
+            "module rollback" => await rollback.RollBackAsync(
+                Text(request, "module")!, Text(request, "from"), AdminFlag(request, "grant"), ReadDataOrder(request), client,
+                cancellationToken),
             "module import" => await transfer.ImportAsync(
-                Text(request, "module")!, request.Input, Flag(request, "no_data_copy"), client, cancellationToken),
+                Text(request, "module")!, request.Input, request.Id, Flag(request, "no_data_copy"), client, cancellationToken),
             "module remove" => await RemoveAsync(Text(request, "module")!, AdminFlag(request, "force"), client, cancellationToken),
             "module index set" => new(await SetIndexAsync(PackageLocation.Parse(Text(request, "location")!), client, cancellationToken)),
             "module index rm" => new(await RemoveIndexAsync(cancellationToken)),
@@ -181,7 +198,7 @@ internal sealed class PackageCommands(
 
     private async Task<string> ChangeTrustAsync(CommandRequest request, ClientWatch client, CancellationToken cancellationToken)
     {
-        using var locked = await installer.Locks.Trust.EnterAsync(client.Token);
+        using var locked = await locks.Trust.EnterAsync(client.Token);
         var records = await store.ReadAsync(client.Token);
         client.ThrowIfGone();
         var name = Text(request, "name");
@@ -242,6 +259,7 @@ internal sealed class PackageCommands(
             Grants = AdminFlag(request, "grant"),
             Data = ReadDataOrder(request),
             Options = PackageOptionList.Read(request),
+            AllowsOverridden = Flag(request, "allow_overridden"),
             Observes = Flag(request, "observe"),
             WatchSeconds = (int?)request.Command["watch_seconds"]?.GetValue<long>() ?? options.UpgradeWatchSeconds,
         };

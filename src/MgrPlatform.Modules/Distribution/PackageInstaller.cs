@@ -5,9 +5,7 @@ using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
@@ -15,16 +13,13 @@ using MgrPlatform.Modules.Storage;
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>
-/// Installs, upgrades, rolls back and removes. A package is verified and loaded once before it is published; its chunks are written next,
+/// Installs, upgrades and removes. A package is verified and loaded once before it is published; its chunks are written next,
 /// and one key last. Each step is idempotent: a client whose manager dies sends its command to the next one.
 /// </summary>
 internal sealed class PackageInstaller(
     HostEnvironment env, ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, PackageChanges changes,
-    PackageReviewer reviewer, UpgradeWatch watch, ChangePlanner planner, ModuleSecrets secrets)
+    PackageReviewer reviewer, UpgradeWatch watch, ChangePlanner planner, ModuleSecrets secrets, PackageLocks locks)
 {
-    private const string NothingRestored =
-        "note: --restore-data has no effect, because this version can use the present data; to return to a copy, export and import it";
-
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan WatchPollInterval = TimeSpan.FromMilliseconds(200);
 
@@ -32,7 +27,8 @@ internal sealed class PackageInstaller(
     private readonly Gate _downloads = new(4, SlotTimeout, "too many packages are being downloaded; try again later, or use -i FILE");
     private readonly Gate _unpacks = new(4, SlotTimeout, "too many packages are being unpacked; try again later");
 
-    public PackageLocks Locks => changes.Locks;
+    public static CommandException NotInstalled(string module) =>
+        new(Errno.NotFound, $"no package '{module}' is installed; install it with 'ceph module install'");
 
     public async Task<PackageOutcome> InstallAsync(PackageOrder order, ClientWatch client, CancellationToken cancellationToken)
     {
@@ -88,13 +84,13 @@ internal sealed class PackageInstaller(
             ? $"; it needs the code for {UnfinishedJobs.Describe(jobs)}, which a dry run cannot check"
             : "";
         var level = changes.FindLevel(contents.Name, old);
-        var data = await StoreChange.ReadAsync(env.Backend, changes.PluginOf(contents.Name, sha256).Keeping(level), cancellationToken);
+        var data = await planner.DecideAsync(changes.PluginOf(contents.Name, sha256).Keeping(level), order.Data, cancellationToken);
         var replaced = old is null ? FindInPluginPaths(contents.Name) : changes.PluginOf(contents.Name, old.Current.Sha256);
-        StoreCopy? restored = null;
+        review = review with { Refusal = review.Refusal ?? data.Refusal };
         try
         {
-            restored = planner.ChooseData(data, order.Data);
             PackageOptionList.RefuseSecrets(order.Options, contents.Name, declarations: null, secrets);
+            await CheckOverridesAsync(order, contents.Name, order.Options, cancellationToken);
         }
         catch (CommandException refusal)
         {
@@ -106,88 +102,19 @@ internal sealed class PackageInstaller(
             $"{contents.Name} {contents.Version} {effect}{mode}{condition}",
             data,
             level,
-            HasData: replaced is { Problem: null } || env.Backend.Store.Below(StoreKey.PrefixOf(contents.Name)).Any())
-        {
-            SkipsCopy = order.Data.SkipsCopy,
-            Restored = restored,
-        };
-    }
-
-    public async Task<PackageOutcome> RollBackAsync(
-        string module, bool isGranted, DataOrder order, ClientWatch client, CancellationToken cancellationToken)
-    {
-        if ((await store.ReadAsync(client.Token)).Find(module)?.Previous is { } expected)
-        {
-            await cache.EnsureAsync(module, expected, store, client.Token); // This may be a download, so it comes before the lock.
-        }
-
-        PackageOutcome outcome;
-        Plugin plugin;
-        using (await Locks.LockAsync(module, client.Token))
-        {
-            await planner.RequireWholeDataAsync(module, client.Token);
-            var records = await store.ReadAsync(client.Token);
-            var old = records.Find(module) ?? throw NotInstalled(module);
-            if (old.Previous is not { } previous)
-            {
-                if (old.RolledBack && order.IsForced)
-                {
-                    await cache.EnsureAsync(module, old.Current, store, client.Token);
-                    await TryFinishDowngradeAsync(changes.PluginOf(module, old.Current.Sha256), old, cancellationToken);
-                }
-
-                var repeated = $"{module} was already rolled back to {old.Current.Version}; the cluster keeps no older version";
-                return old.RolledBack
-                    ? new PackageOutcome(repeated) { Note = order.Restores ? NothingRestored : "" }
-                    : throw new CommandException(
-                        Errno.NotFound, $"cannot roll back: {module} {old.Current.Version} is the first version installed in this cluster");
-            }
-
-            await cache.EnsureAsync(module, previous, store, client.Token);
-            try
-            {
-                changes.Admit(records, previous.Sha256); // Its key may have lost the cluster's trust.
-            }
-            catch (CommandException error) when (error.Errno == Errno.PermissionDenied && records.RequiresSignature)
-            {
-                var remedy = "To allow unsigned packages, run 'ceph module trust require off'";
-                throw new CommandException(error.Errno, $"cannot roll back to {module} {previous.Version}: {error.Message}. {remedy}");
-            }
-
-            var review = reviewer.Review(records, module, previous.Sha256, old.Current);
-            review.Enforce(isGranted);
-            plugin = changes.PluginOf(module, previous);
-            var data = await StoreChange.ReadAsync(env.Backend, plugin, client.Token);
-            var restored = planner.ChooseData(data, order);
-
-            // The earlier value of the option 'sandbox' may give more access.
-            var options = old.PreviousOptions?.Where(option => isGranted || option.Key != OperatorSandbox.OptionName).ToDictionary();
-            var extras = new PackageExtras(options, restored, order.SkipsCopy);
-            await changes.TryAsync(plugin, extras, client.Token);
-            var note = PackagePreview.DescribeLevel(changes.FindLevel(module, old), plugin);
-            client.ThrowIfGone();
-            await planner.RecordWaiverAsync(data, order, cancellationToken);
-            var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true);
-            await changes.ChangeAsync(module, old, wanted, extras, order, cancellationToken);
-            outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference)
-            {
-                Note = Lines(note, DescribeData(data, order, extras), DescribeOptions(extras)),
-            };
-        }
-
-        return await changes.ConcludeAsync(outcome, plugin, isEnabled: false, client, cancellationToken);
+            HasData: replaced is { Problem: null } || env.Backend.Store.Below(StoreKey.PrefixOf(contents.Name)).Any());
     }
 
     public async Task<string> RemoveAsync(string module, bool isForced, ClientWatch client, CancellationToken cancellationToken)
     {
-        using var locked = await Locks.LockAsync(module, client.Token);
+        using var locked = await locks.LockAsync(module, client.Token);
         await planner.RequireWholeDataAsync(module, client.Token);
         var records = await store.ReadAsync(client.Token);
         var uncovered = FindInPluginPaths(module);
         var folder = uncovered?.Folder;
         if (!records.Modules.Contains(module))
         {
-            if (isForced && uncovered is { Problem: null } && await TryFinishDowngradeAsync(uncovered, null, cancellationToken))
+            if (isForced && uncovered is { Problem: null } && await changes.TryFinishDowngradeAsync(uncovered, null, cancellationToken))
             {
                 return $"{module} is removed; it is now loaded from {folder}";
             }
@@ -210,10 +137,7 @@ internal sealed class PackageInstaller(
             // It has the name of one that is always on.
         }
 
-        var old = PackageRecords.Installations.Find(env.Backend.Store, module).Value; // A damaged record can be removed too.
-        await (uncovered is { Problem: null }
-            ? changes.ReturnToAsync(uncovered, old, wanted: null, PackageExtras.None, isForced, cancellationToken)
-            : changes.RestoreAsync(module, null, PackageExtras.None, cancellationToken));
+        await changes.RemoveAsync(module, uncovered, isForced, cancellationToken);
         await changes.SweepAsync(() => records.Find(module)!.Packages, cancellationToken);
         var outcome = folder is null ? "its options, keys and data are kept" : $"it is now loaded from {folder}";
         var warning = UnfinishedJobs.Of(env.Backend, module) is [_, ..] jobs
@@ -221,26 +145,6 @@ internal sealed class PackageInstaller(
             : "";
         return $"{module} is removed; {outcome}{warning}";
     }
-
-    private static string Lines(params string[] lines) => string.Join('\n', lines.Where(static line => line.Length > 0));
-
-    /// <summary>What happens to the stored data, if the operator may not expect it.</summary>
-    private static string DescribeData(StoreChange data, DataOrder order, PackageExtras extras) => extras.Data switch
-    {
-        { } copy => $"note: the stored data is replaced with its copy ({copy.Describe()})"
-            + (copy.Upload == data.Record.Value?.Copy ? "" : "\nwarning: that copy may be older than the last migration"),
-        _ when data.IsDowngrade =>
-            $"warning: the stored data of version {data.From} was not converted, and now counts as version {data.To}",
-        _ when order.Restores => NothingRestored,
-        _ => "",
-    };
-
-    private static string DescribeOptions(PackageExtras extras) => extras.Options is { Count: > 0 } options
-        ? $"note: these options have their previous values again: {string.Join(", ", options.Keys.Order(StringComparer.Ordinal))}"
-        : "";
-
-    private static CommandException NotInstalled(string module) =>
-        new(Errno.NotFound, $"no package '{module}' is installed; install it with 'ceph module install'");
 
     private static void CheckIdentity(PackageOrder order, PackageContents contents)
     {
@@ -261,7 +165,7 @@ internal sealed class PackageInstaller(
     private static CommandException StillWatched(string module, Installation watched) => new(
         Errno.Busy,
         $"the upgrade of {module} to {watched.Current.Version} is still being watched; "
-            + $"try again later, or run 'ceph module rollback {module}'");
+            + $"try again later, or run 'ceph module rollback {module} --from {watched.Current.Version}'");
 
     private CommandException? RefuseReplacement(PackageOrder order, PackageContents contents, string sha256, Installation? old)
     {
@@ -295,18 +199,6 @@ internal sealed class PackageInstaller(
     }
 
     private Plugin? FindInPluginPaths(string module) => PluginCatalog.Scan(env.Options.PluginPaths).GetValueOrDefault(module);
-
-    /// <summary>Completes a forced command that was interrupted after it had changed the package, but not yet the data's version.</summary>
-    private async Task<bool> TryFinishDowngradeAsync(Plugin plugin, Installation? installed, CancellationToken cancellationToken)
-    {
-        var data = await StoreChange.ReadAsync(env.Backend, plugin, cancellationToken);
-        if (data.IsDowngrade)
-        {
-            await changes.ReturnToAsync(plugin, installed, installed, PackageExtras.None, isForced: true, cancellationToken);
-        }
-
-        return data.IsDowngrade;
-    }
 
     private async Task<(PackageContents Contents, string Sha256)> FetchAsync(PackageOrder order, CancellationToken cancellationToken)
     {
@@ -349,7 +241,7 @@ internal sealed class PackageInstaller(
     {
         for (var end = env.Clock() + SlotTimeout; ; await Task.Delay(WatchPollInterval, env.Time, cancellationToken))
         {
-            var locked = await Locks.LockAsync(module, cancellationToken);
+            var locked = await locks.LockAsync(module, cancellationToken);
             var watched = mirror.FindWatched().Find(pair => pair.Module == module).Installation;
             if (watched is null || watched.Current.Sha256 == sha256)
             {
@@ -392,27 +284,29 @@ internal sealed class PackageInstaller(
         review.Enforce(order.Grants);
         var level = changes.FindLevel(module, old);
         var plugin = changes.PluginOf(module, sha256).Keeping(level);
-        var data = await StoreChange.ReadAsync(env.Backend, plugin, client.Token);
-        var extras = new PackageExtras(order.Options, planner.ChooseData(data, order.Data), order.Data.SkipsCopy);
-        var loaded = await changes.TryAsync(plugin, extras, client.Token);
-        extras = extras with { Options = FindChangedOptions(order, plugin, loaded, isSame) };
+        var loaded = await changes.TryAsync(plugin, order.Data, order.Options, client.Token);
+        var options = FindChangedOptions(order, plugin, loaded, isSame);
+        var overrides = await CheckOverridesAsync(order, module, options, client.Token);
         client.ThrowIfGone();
-        await planner.RecordWaiverAsync(data, order.Data, cancellationToken);
 
         // An identical package is stored again too, which restores lost chunks and updates a changed URL.
-        var package = new StoredPackage(contents.Version, sha256, Level: plugin.KeptLevel);
+        var package = new StoredPackage(
+            contents.Version, sha256, Level: plugin.KeptLevel, StoreVersion: StoreVersionRecord.VersionOf(plugin));
         package = new FileInfo(cache.ArchiveOf(sha256)).Length > PackageContents.MaxStoredBytes
             ? package with { Url = order.Url!.OriginalString }
             : await store.UploadAsync(package, await File.ReadAllBytesAsync(cache.ArchiveOf(sha256), cancellationToken), cancellationToken);
         var wanted = isSame
             ? old! with { Current = package }
-            : new Installation(Installation.CurrentFormat, package, old?.Current, Watch: NewWatch(order, module, old, extras))
+            : new Installation(Installation.CurrentFormat, package, old?.Current, Watch: NewWatch(order, module, old))
             {
-                PreviousOptions = old is null ? null : planner.ReadValues(module, extras.Options),
+                PreviousOptions = old is null ? null : planner.ReadValues(module, options),
+                Options = old is null || options.Count == 0 ? null : options,
             };
-        await (order.Observes
-            ? changes.ChangeObservedAsync(module, old, wanted, extras, order.Data, cancellationToken)
-            : changes.ChangeAsync(module, old, wanted, extras, order.Data, cancellationToken));
+        var change = new PackageChange(plugin, wanted, order.Data, options);
+        var data = await (order.Observes
+            ? changes.ChangeObservedAsync(change, old, cancellationToken)
+            : changes.ChangeAsync(change, old, cancellationToken));
+        wanted = change.RecordFor(data)!;
         if (order.Enables)
         {
             await store.SetEnabledAsync(module, isEnabled: true, cancellationToken);
@@ -435,8 +329,8 @@ internal sealed class PackageInstaller(
         var outcome = new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference)
         {
             Errors = loaded.Errors,
-            Note = Lines(PackagePreview.DescribeLevel(level, plugin), isSame ? "" : DescribeData(data, order.Data, extras)),
-            Warnings = [.. loaded.Declarations.LostCommands.Except(loaded.Errors)],
+            Note = PackageOutcome.Lines(PackagePreview.DescribeLevel(level, plugin), isSame ? "" : data.Describe(order.Data)),
+            Warnings = [.. loaded.Declarations.LostCommands.Except(loaded.Errors), .. overrides],
         };
         return (outcome, wanted);
     }
@@ -459,13 +353,32 @@ internal sealed class PackageInstaller(
             : changed;
     }
 
-    /// <summary>A return to a copy is not watched: undoing it would migrate that copy, and not restore the newer data.</summary>
-    private PendingWatch? NewWatch(PackageOrder order, string module, Installation? old, PackageExtras extras) =>
-        old is not null && order.WatchSeconds > 0 && env.Backend.EnabledModules.Contains(module) && extras.Data is null
+    /// <summary>The options are stored in the section <c>mgr</c>. The module would lose them as soon as it has started.</summary>
+    /// <returns>The warnings, if the operator allows that.</returns>
+    private async Task<string[]> CheckOverridesAsync(
+        PackageOrder order, string module, Dictionary<string, string?> options, CancellationToken cancellationToken)
+    {
+        var own = options.Count == 0 ? KeySnapshot.Empty : await env.Backend.ReadOwnOptionsAsync(cancellationToken);
+        var section = $"mgr.{env.Backend.Identity.ManagerId}";
+        string[] problems =
+        [
+            .. from option in options
+               let key = StoreKey.Of(module, option.Key)
+               where own.TryGetValue(key, out var value) && value != option.Value
+               select $"the section {section} overrides the option '{option.Key}'; remove that value with 'ceph config rm {section} {key}'",
+        ];
+        return problems is [var first, ..] && !order.AllowsOverridden
+            ? throw new CommandException(Errno.Exists, $"nothing was changed, because {first}, or add --allow-overridden")
+            : problems;
+    }
+
+    private PendingWatch? NewWatch(PackageOrder order, string module, Installation? old) =>
+        old is not null && order.WatchSeconds > 0 && env.Backend.EnabledModules.Contains(module)
             ? new PendingWatch(RandomNumberGenerator.GetHexString(16, lowercase: true), order.WatchSeconds, old.Previous, old.RolledBack)
             {
                 FailingSchedules = string.Join(' ', watch.FindFailingWork(module)),
                 OlderOptions = old.PreviousOptions,
+                OlderValues = old.Options,
             }
             : null;
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
@@ -135,8 +136,8 @@ internal sealed partial class PackageMirror(
         }
 
         // After a downgrade, the previous package is the newer code. The installed one could not read the data that it converts.
-        var data = StoreChange.Of(keys, plugin);
-        return data.To > data.From
+        var readable = Math.Max(new StoredData(keys, plugin.Name).Version, installation.Current.StoreVersion ?? 1);
+        return StoreVersionRecord.VersionOf(plugin) > readable
             ? $"this manager has only version {plugin.Version}, which must not migrate the stored data "
                 + $"while {installation.Current.Version} is installed"
             : null;

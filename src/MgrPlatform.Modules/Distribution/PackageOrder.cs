@@ -18,6 +18,9 @@ internal sealed record PackageOrder(string? Module, ReadOnlyMemory<byte> Input, 
     /// <summary>The options that arrive with the package. A null value removes the option.</summary>
     public Dictionary<string, string?> Options { get; init; } = [];
 
+    /// <summary>The command succeeds although the active manager's own section overrides one of these options.</summary>
+    public bool AllowsOverridden { get; init; }
+
     /// <summary>The module is put into observe mode before it starts.</summary>
     public bool Observes { get; init; }
 

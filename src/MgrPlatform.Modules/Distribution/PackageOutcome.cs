@@ -22,6 +22,8 @@ internal sealed record PackageOutcome(string Summary, AccessDifference? Differen
 
     private string Line => ModuleText.OneLine(Summary);
 
+    public static string Lines(params IEnumerable<string> lines) => string.Join('\n', lines.Where(static line => line.Length > 0));
+
     public string ToText()
     {
         // The command succeeds with these errors, because the rest of the module runs.

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle.Data;
 
 namespace MgrPlatform.Modules.Distribution;
 
@@ -8,13 +7,8 @@ namespace MgrPlatform.Modules.Distribution;
 /// <param name="Effect">What the real command would do.</param>
 /// <param name="Level">The module's present level; null if it has none.</param>
 /// <param name="HasData">The module has code or stored keys. The keys may be left from a package that was removed.</param>
-internal sealed record PackagePreview(PackageReview Review, string Effect, StoreChange Data, string? Level, bool HasData)
+internal sealed record PackagePreview(PackageReview Review, string Effect, DataPlan Data, string? Level, bool HasData)
 {
-    public bool SkipsCopy { get; init; }
-
-    /// <summary>The copy that would replace the data.</summary>
-    public StoreCopy? Restored { get; init; }
-
     /// <summary>A plain rollback cannot undo it. Scripts use this to find the upgrades that migrate data.</summary>
     private bool IsIrreversible => Data.To > Data.From && HasData;
 
@@ -27,9 +21,9 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, Store
         var json = Review.Report.ToJson();
         json["needs_grant"] = Review.NeedsGrant;
         json["irreversible"] = IsIrreversible;
-        json["data_copy"] = IsIrreversible && !SkipsCopy;
+        json["data_copy"] = IsIrreversible && !Data.SkipsCopy;
         json["store_version"] = new JsonObject { ["from"] = Data.From, ["to"] = Data.To };
-        json["level"] = new JsonObject { ["from"] = Level, ["to"] = Data.Plugin.Level.Name };
+        json["level"] = new JsonObject { ["from"] = Level, ["to"] = Data.Code.Level.Name };
         return json;
     }
 
@@ -44,22 +38,22 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, Store
     {
         if (IsIrreversible)
         {
-            var wayBack = SkipsCopy
+            var wayBack = Data.SkipsCopy
                 ? "which cannot be undone; older code will not start on it"
                 : "after making a copy; older code starts again only if a rollback with --restore-data restores that copy";
             yield return $"warning: this changes the stored data from version {Data.From} to {Data.To}, {wayBack}";
         }
 
-        if (Restored is not null)
+        if (Data.Restored is { } copy)
         {
-            yield return $"warning: this replaces the stored data with its copy ({Restored.Describe()})";
+            yield return $"warning: this replaces the stored data with its copy ({copy.Describe()})";
         }
         else if (Data.IsDowngrade)
         {
             yield return $"warning: {Data.Conflict}; --force does not convert the data";
         }
 
-        if (DescribeLevel(Level, Data.Plugin) is not "" and var note)
+        if (DescribeLevel(Level, Data.Code) is not "" and var note)
         {
             yield return note;
         }

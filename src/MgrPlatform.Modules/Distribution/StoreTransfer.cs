@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
@@ -10,7 +11,7 @@ namespace MgrPlatform.Modules.Distribution;
 
 /// <summary><c>module export</c> and <c>module import</c>.</summary>
 internal sealed class StoreTransfer(
-    HostEnvironment env, ModuleDirectory modules, PackageStore store, PackageChanges changes, ChangePlanner planner)
+    HostEnvironment env, ModuleDirectory modules, PackageStore store, PackageChanges changes, ChangePlanner planner, PackageLocks locks)
 {
     /// <param name="copy">The number of a copy, from 1 for the newest; null for the present data.</param>
     public async Task<CommandResult> ExportAsync(string module, int? copy, CancellationToken cancellationToken)
@@ -39,31 +40,37 @@ internal sealed class StoreTransfer(
             throw new CommandException(Errno.NotFound, $"there is no module '{module}' and no stored data of it; see 'ceph module ls'");
         }
 
-        var before = copies.NumberOf(copies.BeforeMigration);
+        var stored = new StoredData(env.Backend.Store, module);
+        var before = stored.NumberOf(stored.BeforeMigration);
         var advice = before > 0 ? $"; with --copy {before}, the command exports the data from before the migration" : "";
         var warning = data.MigratingFrom is null ? "" : $"warning: the data is partly migrated{advice}";
         return new CommandResult(0, data.ToBytes(), warning);
     }
 
+    /// <param name="requestId">See <see cref="CommandRequest.Id"/>.</param>
     public async Task<PackageOutcome> ImportAsync(
-        string module, ReadOnlyMemory<byte> file, bool skipsCopy, ClientWatch client, CancellationToken cancellationToken)
+        string module, ReadOnlyMemory<byte> file, string? requestId, bool skipsCopy, ClientWatch client,
+        CancellationToken cancellationToken)
     {
         RequireName(module);
         var data = file.IsEmpty
             ? throw new CommandException(Errno.Invalid, "pass the output of 'ceph module export' with -i FILE")
             : StoreExport.Parse(file);
-        var copies = new StoreCopies(env, module);
-        using (await changes.Locks.LockAsync(module, client.Token))
-        {
-            await CheckAsync(module, data, copies, skipsCopy, client.Token);
-            var uploaded = await copies.UploadAsync(data, "from an imported file", client.Token);
-            client.ThrowIfGone();
-            await planner.ImportAsync(module, new PackageExtras(Data: uploaded, SkipsCopy: skipsCopy), cancellationToken);
 
-            // A module that failed on its old data starts at once, and one that runs is stopped.
-            if (modules.Find(module) is { Snapshot.Role: ModuleRole.Active } agent)
+        // A cluster that was restored from a backup gives out the IDs of clients again.
+        var request = requestId is null ? null : $"{requestId}-{Convert.ToHexStringLower(SHA256.HashData(file.Span), 0, 8)}";
+        var copies = new StoreCopies(env, module);
+        using (await locks.LockAsync(module, client.Token))
+        {
+            if (request is null || !await WasCommittedAsync(module, request, client.Token))
             {
-                agent.Post(new ModuleInput.Reload());
+                await CheckAsync(module, data, copies, skipsCopy, client.Token);
+                var uploaded = await copies.UploadAsync(data, "from an imported file", client.Token);
+                client.ThrowIfGone();
+                using var suspension = await planner.SuspendAsync(module, new ModuleInput.Suspend(), cancellationToken);
+                var change = planner.Plan(module, options: null) with { Data = uploaded, SkipsCopy = skipsCopy, Request = request };
+                await planner.CommitDataAsync(module, change, cancellationToken);
+                modules.Find(module)?.Post(new ModuleInput.Reload()); // A module that has failed on its old data starts at once.
             }
         }
 
@@ -88,6 +95,15 @@ internal sealed class StoreTransfer(
 
     private static CommandException Refuse(int errno, string reason) => new(errno, $"nothing was imported, because {reason}");
 
+    /// <summary>The change is read first, because its command is recorded with the copies before the change is deleted.</summary>
+    private async Task<bool> WasCommittedAsync(string module, string request, CancellationToken cancellationToken)
+    {
+        var changed = await env.Backend.ReadStoreAsync($"{PendingChange.Records.Prefix}{module}/", cancellationToken);
+        var copies = await env.Backend.ReadStoreAsync(StoreCopyRecord.Records.Prefix + module, cancellationToken);
+        return PendingChange.Find(changed, module)?.Request == request
+            || StoreCopyRecord.Of(copies, module).Imports?.Contains(request) == true;
+    }
+
     /// <summary>Finds all that would stop the import halfway, or leave the module unable to start.</summary>
     private async Task CheckAsync(string module, StoreExport data, StoreCopies copies, bool skipsCopy, CancellationToken cancellationToken)
     {
@@ -110,7 +126,7 @@ internal sealed class StoreTransfer(
             throw Refuse(Errno.Busy, $"an upgrade of {module} is still being watched; try again later");
         }
 
-        if (!skipsCopy && copies.FindSizeProblem() is { } problem)
+        if (!skipsCopy && new StoredData(env.Backend.Store, module).FindSizeProblem(env.Options.MaxStoreCopyBytes) is { } problem)
         {
             throw Refuse(Errno.FileTooBig, $"{problem}; to replace it without a copy, add --no-data-copy");
         }

@@ -17,7 +17,7 @@ namespace MgrPlatform.Modules.Distribution;
 /// </summary>
 internal sealed partial class UpgradeWatch(
     HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleRegistry plugins, PackageStore store, PackageCache cache,
-    PackageMirror mirror, PackageChanges changes, CancellationToken stopping) : IHostFeature
+    PackageMirror mirror, PackageChanges changes, ChangePlanner planner, PackageLocks locks, CancellationToken stopping) : IHostFeature
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
@@ -75,6 +75,15 @@ internal sealed partial class UpgradeWatch(
             var entry = _entries.Values.FirstOrDefault(each => each.Module == module && each.Sha256 == sha256 && IsAwaitingResend(each));
             entry?.HasClient = true;
             return entry?.Failure;
+        }
+    }
+
+    /// <summary>The version of an upgrade whose result no client has got yet, although it may be undone already.</summary>
+    public string? FindVersion(string module)
+    {
+        lock (_lock)
+        {
+            return _entries.Values.FirstOrDefault(each => each.Module == module && !each.Verdict.IsCompleted)?.Version;
         }
     }
 
@@ -182,7 +191,7 @@ internal sealed partial class UpgradeWatch(
         try
         {
             using var held = mirror.Hold();
-            using var locked = await changes.Locks.LockAsync(entry.Module, stopping);
+            using var locked = await locks.LockAsync(entry.Module, stopping);
             var record = (await store.ReadAsync(stopping)).Find(entry.Module);
             if (record?.Watch?.Id != entry.Watch.Id)
             {
@@ -236,44 +245,32 @@ internal sealed partial class UpgradeWatch(
         }
 
         var plugin = changes.PluginOf(module, previous.Sha256);
-        var data = await StoreChange.ReadAsync(env.Backend, plugin, stopping);
-        var copies = new StoreCopies(env, module);
-        var readable = data.IsDowngrade && plugin.Problem is null ? copies.FindReadable(plugin) : null;
-        var copy = copies.IsBeforeMigration(readable) && await IsWholeAsync(copies, readable) ? readable : null;
-        var restored = new Installation(Installation.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack)
+        var data = await planner.DecideAsync(plugin, new DataOrder(DataOrder.Kind.Watch), stopping);
+        var hasCopy = data.Fitting is { } fitting && fitting == data.Data.BeforeMigration && await IsWholeAsync(module, fitting);
+        var leftovers = DescribeLeftovers(entry); // Before the restored code writes keys of its own.
+        var isCommitted = data.Refusal is null && (hasCopy || data.Restored is null);
+        if (isCommitted)
         {
-            PreviousOptions = entry.Watch.OlderOptions,
-        };
-        var extras = new PackageExtras(record.PreviousOptions, copy);
+            var restored = new Installation(Installation.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack)
+            {
+                PreviousOptions = entry.Watch.OlderOptions,
+                Options = entry.Watch.OlderValues,
+                RolledBackFrom = entry.Version,
+            };
+            var change = new PackageChange(plugin, restored, new(DataOrder.Kind.Watch), planner.ReadRollbackOptions(module, record));
+            (data, _) = await changes.CommitAsync(change, stopping);
+            hasCopy = data.Fitting is not null && data.Fitting == data.Data.BeforeMigration;
+        }
 
-        // Below level 0.9, a migration relies on being repeated until it has finished, and may leave other state half done.
-        var expectsRepeat = copy is not null && data.Record.Value is not { AcceptsUndo: true };
-
-        // Only an operator may give up what the new version has stored since its migration.
-        if (data.Conflict is { } conflict
-            && (copy is null || expectsRepeat || !await changes.TryRestoreCopyAsync(module, restored, extras, stopping)))
+        if (!isCommitted || data.Refusal is not null)
         {
             await KeepAsync(module, record);
-            var cause = plugin.Problem is null ? conflict : $"this manager cannot read the store_version of {previous.Version}";
-            cause += expectsRepeat ? ", and a migration is undone automatically only from level 0.9" : "";
-            var remedy = copy is null ? $"--force' if {previous.Version} can read the data"
-                : expectsRepeat ? "--restore-data', which restores the store from before the migration"
-                : $"--restore-data', which sets aside what {entry.Version} has stored since its migration";
-            var news = env.Options.Hints.Adapt(
-                $"it was not rolled back, because {cause}; upgrade to a corrected version, or run 'ceph module rollback {module} {remedy}");
+            var news = env.Options.Hints.Adapt(DescribeRefusal(entry, previous, data, hasCopy));
             Report(module, $"{module} {entry.Version} failed after the upgrade: {reason}; {news}");
             return new CommandException(Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{news}");
         }
 
-        string? leftovers = null;
-        if (copy is null)
-        {
-            // If a migration begins just now, this throws and keeps the watch, whose next attempt finds the copy.
-            leftovers = DescribeLeftovers(entry); // Before the restored code writes keys of its own.
-            await changes.ReturnToAsync(plugin, record, restored, extras, isForced: false, stopping);
-            leftovers = DescribeLeftovers(entry) ?? leftovers; // Its shutdown may have written more.
-        }
-
+        leftovers = data.Restored is null ? DescribeLeftovers(entry) ?? leftovers : null; // Its shutdown may have written more.
         Report(module, $"{module} {entry.Version} failed after the upgrade, so it was rolled back to {previous.Version}: {reason}");
         if (leftovers is not null)
         {
@@ -282,17 +279,33 @@ internal sealed partial class UpgradeWatch(
 
         await changes.SweepAsync(() => record.Packages, stopping);
         var state = await changes.StateAsync(module, isEnabled: false, isCaller: false, stopping);
-        var withData = copy is null ? "" : " with its data";
+        var withData = data.Restored is null ? "" : " with its data";
         var outcome = $"{module} {previous.Version} was restored{withData}{state}" + (leftovers is null ? "" : $"\nwarning: {leftovers}");
         return new CommandException(Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{outcome}");
     }
 
+    /// <summary>Only an operator may give up what the new version has stored.</summary>
+    private static string DescribeRefusal(Entry entry, StoredPackage previous, DataPlan data, bool hasCopy)
+    {
+        var expectsRepeat = hasCopy && data.Data.Record.Value is not { AcceptsUndo: true };
+        var cause = data.Code.Problem is null ? data.Conflict : $"this manager cannot read the store_version of {previous.Version}";
+        cause += expectsRepeat ? ", and a migration is undone automatically only from level 0.9" : "";
+        var (flag, effect) = (hasCopy, expectsRepeat) switch
+        {
+            (false, _) => ("--force", $" if {previous.Version} can read the data"),
+            (_, true) => ("--restore-data", ", which restores the store from before the migration"),
+            _ => ("--restore-data", $", which sets aside what {entry.Version} has stored since its migration"),
+        };
+        var command = $"ceph module rollback {entry.Module} {flag} --from {entry.Version}";
+        return $"it was not rolled back, because {cause}; upgrade to a corrected version, or run '{command}'{effect}";
+    }
+
     /// <summary>A copy that someone has deleted or damaged would leave the module without any usable data.</summary>
-    private async Task<bool> IsWholeAsync(StoreCopies copies, StoreCopy copy)
+    private async Task<bool> IsWholeAsync(string module, StoreCopy copy)
     {
         try
         {
-            await copies.LoadAsync(copy, stopping);
+            await new StoreCopies(env, module).LoadAsync(copy, stopping);
             return true;
         }
         catch (CommandException error) when (error.Errno is Errno.NotFound or Errno.InputOutput)

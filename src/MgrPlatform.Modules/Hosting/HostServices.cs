@@ -147,20 +147,28 @@ public static class HostServices
         .AddScoped(static s => new PackageChanges(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<ModuleCommandTable>(),
             s.Get<AgentFactory>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
-            s.Get<ChangePlanner>(), s.Get<ModuleArrival>(), s.Get<PackageOptions>(), s.Get<VersionWatch>()))
-        .AddScoped(static s => new ChangePlanner(s.Get<HostEnvironment>(), s.Get<PackageStore>(), s.Get<PendingChanges>()))
+            s.Get<ChangePlanner>(), s.Get<ModuleArrival>(), s.Get<PackageOptions>(), s.Get<VersionWatch>(), s.Get<PackageLocks>()))
+        .AddScoped(static _ => new PackageLocks())
+        .AddScoped(static s => new ChangePlanner(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PendingChanges>()))
+        .AddScoped(static s => new PackageRollback(
+            s.Get<HostEnvironment>(), s.Get<PackageLocks>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageChanges>(),
+            s.Get<PackageReviewer>(), s.Get<UpgradeWatch>(), s.Get<ChangePlanner>()))
         .AddScoped(static s => new StoreTransfer(
-            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageChanges>(), s.Get<ChangePlanner>()))
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageChanges>(), s.Get<ChangePlanner>(),
+            s.Get<PackageLocks>()))
         .AddFeature(static s => new ModuleArrival(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>()))
         .AddScoped(static s => new PackageInstaller(
             s.Get<HostEnvironment>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
-            s.Get<PackageChanges>(), s.Get<PackageReviewer>(), s.Get<UpgradeWatch>(), s.Get<ChangePlanner>(), s.Get<ModuleSecrets>()))
+            s.Get<PackageChanges>(), s.Get<PackageReviewer>(), s.Get<UpgradeWatch>(), s.Get<ChangePlanner>(), s.Get<ModuleSecrets>(),
+            s.Get<PackageLocks>()))
         .AddFeature(static s => new RequiredModules(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>()))
         .AddFeature(static s => new PackageMirror(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<IPackageFiles>(), s.Get<HostSignals>()))
         .AddFeature(static s => new UpgradeWatch(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<PackageStore>(),
-            s.Get<PackageCache>(), s.Get<PackageMirror>(), s.Get<PackageChanges>(), s.Get<HostSignals>().Stopping))
+            s.Get<PackageCache>(), s.Get<PackageMirror>(), s.Get<PackageChanges>(), s.Get<ChangePlanner>(), s.Get<PackageLocks>(),
+            s.Get<HostSignals>().Stopping))
         .AddFeature(static s => new VersionWatch(
             s.Get<HostEnvironment>(), s.Get<PackageOptions>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(),
             s.Get<PackageMirror>(), s.Get<HostSignals>().Stopping))
@@ -169,7 +177,7 @@ public static class HostServices
             s.Get<HostSignals>().Stopping))
         .AddFeature(static s => new PackageCommands(
             s.Get<HostEnvironment>(), s.Get<PackageOptions>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageMirror>(),
-            s.Get<PackageInstaller>(), s.Get<StoreTransfer>()));
+            s.Get<PackageInstaller>(), s.Get<PackageRollback>(), s.Get<StoreTransfer>(), s.Get<PackageLocks>()));
 
     private static IServiceCollection AddSupervision(this IServiceCollection services) => services
         .AddFeature(static s => new SandboxWatch(
@@ -194,8 +202,10 @@ public static class HostServices
         .AddFeature(static s => new SecretCommands(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<EarlyInspection>()))
         .AddFeature(static s => new StoredSettings(
-            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<ActionLog>(),
-            s.Get<EarlyInspection>(), s.Get<PendingChanges>()))
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<EarlyInspection>()))
+        .AddFeature(static s => new ModulePurge(
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleRegistry>(), s.Get<ActionLog>(), s.Get<PackageLocks>(),
+            s.Get<ChangePlanner>(), s.Get<PendingChanges>()))
         .AddFeature(static s => new FeaturesDocument(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>(), s.Get<ModuleModes>()));
 

@@ -60,11 +60,20 @@ internal sealed partial class AgentLoop
             {
                 _replies.AddAttach(reply);
             }
+            else if (input is ModuleInput.Suspend)
+            {
+                _replies.AddSuspension(reply);
+            }
 
             Step(input);
-            if (input is not (ModuleInput.Reload or ModuleInput.Attach))
+            if (input is not (ModuleInput.Reload or ModuleInput.Attach or ModuleInput.Suspend))
             {
                 reply.TrySetResult(null);
+            }
+
+            if (!_snapshot.IsSuspending)
+            {
+                _replies.CompleteSuspensions();
             }
 
             if (_machine.AttachLine is not null || !_machine.IsAttaching)
@@ -75,6 +84,7 @@ internal sealed partial class AgentLoop
 
         _replies.CompleteReloads(int.MaxValue, ModuleInbox.Closed);
         _replies.CompleteAttaches(ModuleInbox.Closed);
+        _replies.CompleteSuspensions();
     }
 
     private void Step(ModuleInput input)

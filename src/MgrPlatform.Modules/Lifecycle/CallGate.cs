@@ -9,6 +9,10 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
 
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _heldCalls;
+    private int _changingCalls;
+
+    /// <summary>A run is handling a call that is not declared as a read.</summary>
+    public bool HasChangingCall => Volatile.Read(ref _changingCalls) > 0;
 
     /// <summary>The agent's loop calls it after each step, so that the held calls look for a run again.</summary>
     public void SignalChange() =>
@@ -24,6 +28,8 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
         {
             // A call that is declared as a read may still write. That write is refused if the run is replaced before it opens.
             bool MustRepeat() => run.Calls?.Changes.WasRefusedWithoutActing == true;
+            var changing = onlyReads(run) ? 0 : 1;
+            Interlocked.Add(ref _changingCalls, changing);
             try
             {
                 var result = await call(run);
@@ -38,6 +44,7 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
             }
             finally
             {
+                Interlocked.Add(ref _changingCalls, -changing);
                 run.Leave();
             }
 

@@ -26,6 +26,8 @@ internal sealed class MachineSnapshot(ModuleMachine machine, DateTimeOffset sinc
 
     public bool IsLoading { get; } = machine.IsLoading;
 
+    public bool IsSuspending { get; } = machine.IsSuspending;
+
     public int Restarts { get; } = machine.Restarts;
 
     public string RestartReason { get; } = machine.RestartReason;

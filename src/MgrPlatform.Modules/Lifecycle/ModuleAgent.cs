@@ -49,8 +49,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public PendingWrites Writes { get; } = new();
 
-    public MigrationLock MigrationLock { get; } = new();
-
     /// <summary>A manager's store is in the monitors, and a sidecar has its own.</summary>
     public bool CanReachStore => _env.Options.IsSidecar || _env.Backend.HasMonitorSession;
 
@@ -109,9 +107,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     /// <summary>A restore or an import has not finished.</summary>
     public bool AwaitsData => PendingChange.Find(_env.Backend.Store, Name) is { Data: not null };
-
-    /// <summary>Another package is committed together with a copy, which is about to replace the stored data.</summary>
-    public bool AwaitsPackageWithData => PendingChange.Find(_env.Backend.Store, Name) is { Data: not null, Package: not null };
 
     /// <summary>For the trial load of a package: what its installation would change.</summary>
     public PendingChange? TrialChange { get; set; }

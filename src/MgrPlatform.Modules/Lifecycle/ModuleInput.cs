@@ -30,6 +30,13 @@ public abstract record ModuleInput
     /// <summary>The code on disk changed, or an operator asks for a reload.</summary>
     public sealed record Reload : ModuleInput;
 
+    /// <summary>Stops the runs, holds the calls and loads nothing, until <see cref="Resume"/>. Its reply waits for the exits.</summary>
+    /// <param name="KeptRun">This run continues if it is the current one.</param>
+    /// <param name="FinishesMigration">A migration in progress is not interrupted.</param>
+    public sealed record Suspend(int? KeptRun = null, bool FinishesMigration = false) : ModuleInput;
+
+    public sealed record Resume : ModuleInput;
+
     /// <summary>The next run is to be started by hand, for example under a debugger.</summary>
     public sealed record Attach : ModuleInput;
 

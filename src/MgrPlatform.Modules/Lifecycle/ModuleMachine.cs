@@ -16,6 +16,7 @@ public sealed class ModuleMachine
     private readonly RetryTimer _retry;
     private readonly Probation _probation;
     private readonly AttachRequest _attach;
+    private readonly Suspension _suspension;
     private ModuleState _stateAfterDrain;
     private bool _isReloadQueued;
     private string? _refusal;
@@ -26,6 +27,7 @@ public sealed class ModuleMachine
         _retry = new RetryTimer(budget, _effects);
         _probation = new Probation(budget, _effects);
         _attach = new AttachRequest(_runs);
+        _suspension = new Suspension(_runs);
     }
 
     public ModuleState State { get; private set; } = ModuleState.Discovered;
@@ -55,11 +57,11 @@ public sealed class ModuleMachine
     /// <summary>A new run is loading, or is about to.</summary>
     public bool IsLoading => _isReloadQueued || _runs.Candidate is not null || State == ModuleState.Starting;
 
-    /// <summary>How many runs have ended in failure over the module's lifetime.</summary>
-    public int Restarts { get; private set; }
+    /// <inheritdoc cref="RetryTimer.Restarts"/>
+    public int Restarts => _retry.Restarts;
 
-    /// <summary>Why the last of these runs ended.</summary>
-    public string RestartReason { get; private set; } = "";
+    /// <inheritdoc cref="RetryTimer.RestartReason"/>
+    public string RestartReason => _retry.RestartReason;
 
     public int? CurrentRun => _runs.Current;
 
@@ -73,6 +75,9 @@ public sealed class ModuleMachine
 
     /// <inheritdoc cref="AttachRequest.CommandLine"/>
     public string? AttachLine => _attach.CommandLine;
+
+    /// <inheritdoc cref="Suspension.IsWaiting"/>
+    public bool IsSuspending => _suspension.IsWaiting;
 
     private bool IsHostStopping => _stateAfterDrain == ModuleState.Stopped;
 
@@ -88,8 +93,13 @@ public sealed class ModuleMachine
             OnRequest(input);
         }
 
+        if (_suspension.StopsCurrent)
+        {
+            StopAndHoldCalls(Suspension.Reason);
+        }
+
         _runs.Advance(mayStart: Role != ModuleRole.Warm);
-        if (_runs.IsSettled)
+        if (_runs.IsSettled && (!_suspension.IsActive || State == ModuleState.Draining))
         {
             ContinueQueuedWork();
         }
@@ -122,6 +132,11 @@ public sealed class ModuleMachine
                 break;
             case ModuleInput.Reload:
                 OnReload();
+                break;
+            case ModuleInput.Suspend or ModuleInput.Resume:
+                _suspension.Request = input as ModuleInput.Suspend;
+                _isReloadQueued |= _suspension.IsActive && _runs.Candidate is not null && _runs.Current is not null;
+                _runs.Kill(_suspension.IsActive ? _runs.Candidate : null, Suspension.Reason);
                 break;
             case ModuleInput.Attach when Role != ModuleRole.None && _refusal is null && !IsAttaching:
                 _attach.IsQueued = true;
@@ -173,7 +188,7 @@ public sealed class ModuleMachine
                 OnLoaded(report.Run);
                 break;
             case ModuleInput.RunMustLoadAlone when isCandidate:
-                OnMustLoadAlone();
+                StopAndHoldCalls(AwaitsExit);
                 break;
             case ModuleInput.RunOutdated when isCurrent:
                 OnOutdated();
@@ -187,7 +202,7 @@ public sealed class ModuleMachine
                 break;
             case ModuleInput.Failure failure when isCurrent:
                 _runs.Kill(failure.Run, failure.Reason);
-                CountRestart(failure);
+                _retry.CountRestart(failure, Role);
                 Fail(failure, now);
                 break;
             default:
@@ -275,8 +290,13 @@ public sealed class ModuleMachine
 
     private void Load(bool isAttached = false)
     {
-        _isReloadQueued = false; // It loads what is on disk now.
         _retry.Cancel();
+        if (_suspension.IsActive)
+        {
+            return; // The state 'starting' causes the load when the module is resumed.
+        }
+
+        _isReloadQueued = false; // It loads what is on disk now.
 
         // The predecessor of a warm run is on the active manager.
         var hasPredecessor = Role == ModuleRole.Warm || (Role == ModuleRole.Active && _runs.MayAnyAct);
@@ -335,11 +355,11 @@ public sealed class ModuleMachine
         _probation.IsRetrying = false;
     }
 
-    private void OnMustLoadAlone()
+    private void StopAndHoldCalls(string reason)
     {
         ReloadProblem = "";
-        TransitionTo(ModuleState.Starting, AwaitsExit);
-        _effects.Add(new ModuleEffect.Withdraw(AwaitsExit, HoldsCalls: true));
+        TransitionTo(ModuleState.Starting, reason);
+        _effects.Add(new ModuleEffect.Withdraw(reason, HoldsCalls: true));
         _runs.Kill(_runs.Candidate, "it is loaded again when its previous run has exited");
         _runs.RetireCurrent(ShutdownReason.Reload);
     }
@@ -369,7 +389,7 @@ public sealed class ModuleMachine
         ReloadProblem = _runs.Current is null ? "" : failure.Reason;
         if (_runs.Current is not null)
         {
-            RetryReload(failure.Obstacle, isPermanent, now);
+            ReloadProblem += _retry.ArmReload(failure, isPermanent, now);
         }
         else if (_isReloadQueued)
         {
@@ -385,29 +405,9 @@ public sealed class ModuleMachine
         }
         else
         {
-            CountRestart(failure);
+            _retry.CountRestart(failure, Role);
             Fail(failure, now);
         }
-    }
-
-    private void RetryReload(Obstacle? obstacle, bool isPermanent, TimeSpan now)
-    {
-        if (obstacle is not null)
-        {
-            var cause = ReloadProblem.Contains(obstacle.Text, StringComparison.Ordinal) ? "" : $", because {obstacle.Text}";
-            ReloadProblem += $"; the reload is retried automatically{cause}";
-            _retry.ArmBlocked(obstacle, now);
-        }
-        else if (!isPermanent)
-        {
-            _retry.ArmReload();
-        }
-    }
-
-    private void CountRestart(ModuleInput.Failure failure)
-    {
-        RestartReason = failure.Reason;
-        Restarts += Role == ModuleRole.ServesStandby ? 0 : 1; // Health is about the active code.
     }
 
     /// <summary>The module has no current run any more.</summary>

@@ -7,41 +7,57 @@ namespace MgrPlatform.Modules.Lifecycle;
 internal sealed class PendingWrites
 {
     private readonly Lock _lock = new();
+    private readonly List<(int Run, string? Key)> _pending = [];
     private TaskCompletionSource? _done;
-    private int _count;
-    private volatile Task _decision = Task.CompletedTask;
+    private (int Run, HashSet<string?> Keys)? _unseen;
 
     public Task WhenDone => Volatile.Read(ref _done)?.Task ?? Task.CompletedTask;
 
-    /// <summary>Incomplete while the host decides whether it can restore a copy without losing a write.</summary>
-    public Task WhenDecided => _decision;
-
-    /// <summary>Runs such a decision after the pending writes. It counts as a write, so no run opens before it is over.</summary>
-    public async Task DecideAsync(Func<Task> decide, CancellationToken cancellationToken)
-    {
-        var decision = new TaskCompletionSource();
-        _decision = decision.Task;
-        try
-        {
-            await WhenDone.WaitAsync(cancellationToken);
-            await RunAsync(decide);
-        }
-        finally
-        {
-            decision.SetResult();
-        }
-    }
-
-    public async Task RunAsync(Func<Task> write)
+    /// <summary>Collects, until <see cref="EndLoad"/>, the keys that other runs write while this one loads.</summary>
+    public void BeginLoad(int run)
     {
         lock (_lock)
         {
-            if (_count++ == 0)
+            _unseen = (run, [.. _pending.Select(static write => write.Key)]);
+        }
+    }
+
+    public void EndLoad(int run)
+    {
+        lock (_lock)
+        {
+            _unseen = _unseen?.Run == run ? null : _unseen;
+        }
+    }
+
+    /// <param name="key">Null for the host's own records.</param>
+    /// <returns>Null, without writing, if the run is loading and would replace a value that it has not seen.</returns>
+    public Task? TryBegin(Func<Task> write, int run, string? key)
+    {
+        // The write is sent under the lock, so that the monitors get the writes in the order in which they were checked.
+        lock (_lock)
+        {
+            if (_unseen is var (loading, keys) && loading != run)
+            {
+                keys.Add(key);
+            }
+            else if (_unseen?.Keys.Contains(key) == true)
+            {
+                return null;
+            }
+
+            if (_pending.Count == 0)
             {
                 _done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             }
-        }
 
+            _pending.Add((run, key));
+            return RunAsync(write, run, key);
+        }
+    }
+
+    private async Task RunAsync(Func<Task> write, int run, string? key)
+    {
         try
         {
             await write();
@@ -50,7 +66,8 @@ internal sealed class PendingWrites
         {
             lock (_lock)
             {
-                if (--_count == 0)
+                _pending.Remove((run, key));
+                if (_pending.Count == 0)
                 {
                     _done!.SetResult();
                 }

@@ -23,6 +23,18 @@ internal sealed class RetryTimer(RestartBudget budget, List<ModuleEffect> effect
     /// <summary>The attempts that only a suspected obstacle excuses would have spent the restart budget.</summary>
     public bool HasTooManySuspectedBlocks => _suspectedBlocks > budget.Restarts;
 
+    /// <summary>How many runs have ended in failure over the module's lifetime.</summary>
+    public int Restarts { get; private set; }
+
+    /// <summary>Why the last of these runs ended.</summary>
+    public string RestartReason { get; private set; } = "";
+
+    public void CountRestart(ModuleInput.Failure failure, ModuleRole role)
+    {
+        RestartReason = failure.Reason;
+        Restarts += role == ModuleRole.ServesStandby ? 0 : 1; // Health is about the active code.
+    }
+
     /// <summary>Counts consecutive failures with a suspected obstacle.</summary>
     public void CountBlock(Obstacle? previous, Obstacle? current) =>
         _suspectedBlocks = current is { IsSuspected: true } && current == previous ? _suspectedBlocks + 1 : 1;
@@ -56,7 +68,23 @@ internal sealed class RetryTimer(RestartBudget budget, List<ModuleEffect> effect
     }
 
     /// <summary>New code that crashes while it loads has its own budget, because the old code that still runs is not at fault.</summary>
-    public void ArmReload() => TryArm(++_failedReloads);
+    /// <returns>The text that follows the failure's reason.</returns>
+    public string ArmReload(ModuleInput.Failure failure, bool isPermanent, TimeSpan now)
+    {
+        if (failure.Obstacle is { } obstacle)
+        {
+            ArmBlocked(obstacle, now);
+            var cause = failure.Reason.Contains(obstacle.Text, StringComparison.Ordinal) ? "" : $", because {obstacle.Text}";
+            return $"; the reload is retried automatically{cause}";
+        }
+
+        if (!isPermanent)
+        {
+            TryArm(++_failedReloads);
+        }
+
+        return "";
+    }
 
     public void ArmBlocked(Obstacle obstacle, TimeSpan now)
     {

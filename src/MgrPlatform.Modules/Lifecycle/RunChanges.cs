@@ -11,8 +11,8 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// </summary>
 /// <remarks>
 /// A change simply waits for the run's turn, except in a constructor: the predecessor is stopped only after that has returned. Such a load
-/// is therefore given up, and repeated after the predecessor's exit. Older levels have <see cref="MayOverlap"/> and
-/// <see cref="DefersWrites"/> instead.
+/// is therefore given up, and repeated after the predecessor's exit. Older levels have <see cref="MayOverlap"/>, and
+/// other <see cref="ConstructorWrites"/>.
 /// </remarks>
 internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor = false)
 {
@@ -20,7 +20,7 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
     private const int SizeOfEntry = 1024;
 
     private readonly Lock _lock = new();
-    private readonly Queue<Func<Task>> _deferred = [];
+    private readonly Queue<Func<Task?>> _deferred = [];
 
     // The connection's limit on requests in progress bounds this queue.
     private readonly Queue<TaskCompletionSource> _waiting = [];
@@ -41,11 +41,13 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
     /// <summary>A change was refused and none was made, so the calls into this run can safely be repeated in the next one.</summary>
     public bool WasRefusedWithoutActing { get; private set; }
 
-    /// <summary>Below level 0.9, a constructor acts at once, because such modules expect the old code to survive a failed load.</summary>
+    /// <summary>Below level 0.9, a constructor sends commands at once, because the old code must survive a failed load.</summary>
     public bool MayOverlap { get; init; }
 
-    /// <summary>A constructor's write returns at once, and is stored in the run's turn. This outranks <see cref="MayOverlap"/>.</summary>
-    public bool DefersWrites { get; init; }
+    public ConstructorWrites ConstructorWrites { get; init; }
+
+    /// <summary>Its constructor wanted to write, so its load was given up.</summary>
+    public bool HasStoppedForWrite { get; private set; }
 
     public bool HasDeferredWrites
     {
@@ -58,7 +60,7 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
         }
     }
 
-    /// <summary>Its changes need not wait for its turn.</summary>
+    /// <summary>Its commands need not wait for its turn.</summary>
     public bool ActsAtOnce => MayOverlap && _phase == RunPhase.Loading;
 
     /// <summary>What it has in memory is older than its stored data. It may change the cluster, but not its store or options.</summary>
@@ -89,42 +91,36 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
             }
         }
 
+        agent.Writes.EndLoad(run);
         Array.ForEach(refused, waiter => waiter.SetException(Refuse()));
     }
 
     /// <summary>Makes a write to the module's own store or options.</summary>
     /// <param name="write">It must not be cancellable, because the next run needs to know when it is over.</param>
+    /// <param name="key">Null for the host's own records.</param>
     /// <param name="size">In characters.</param>
-    public async Task WriteAsync(Func<Task> write, int size, CancellationToken cancellationToken)
+    public async Task WriteAsync(Func<Task> write, string? key, int size, CancellationToken cancellationToken)
     {
-        if (TryDefer(write, size))
+        Task? Begin() => agent.Writes.TryBegin(write, run, key);
+        if (TryDefer(Begin, size))
         {
             return;
         }
 
+        // A command that the old run has begun may be about to store something that this constructor should have read.
         // During an outage the wait fails at once, where the write would hang until the load times out.
-        if (!ActsAtOnce || DefersWrites || !CanReachMonitors())
+        var isAtOnce = ConstructorWrites == ConstructorWrites.AtOnce && _phase == RunPhase.Loading
+            && !agent.Gate.HasChangingCall && CanReachMonitors();
+        var written = isAtOnce ? Begin() : null;
+        if (written is null)
         {
+            HasStoppedForWrite |= _phase == RunPhase.Loading && !_hasTurn && CanReachMonitors();
             await WaitForTurnAsync("writes to its store or options", cancellationToken);
-        }
-
-        // A run without a predecessor can write before it opens, from its constructor or an early call.
-        if (_phase <= RunPhase.Fencing)
-        {
-            await agent.Writes.WhenDecided.WaitAsync(cancellationToken);
-            if (IsStopped || agent.AwaitsPackageWithData)
-            {
-                throw Refuse();
-            }
-        }
-
-        if (_isOutdated)
-        {
-            throw new ModuleCallException(
+            written = !_isOutdated ? Begin()! : throw new ModuleCallException(
                 -Errno.Stale, "the module's stored data has changed since this run loaded, so the run may not write to it");
         }
 
-        await agent.Writes.RunAsync(write).WaitAsync(cancellationToken);
+        await written.WaitAsync(cancellationToken);
         Interlocked.Increment(ref _writes);
     }
 
@@ -172,7 +168,7 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
     {
         while (TakeDeferred() is { } write)
         {
-            await agent.Writes.RunAsync(write);
+            await write()!;
         }
     }
 
@@ -185,11 +181,11 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
         }
     }
 
-    private bool TryDefer(Func<Task> write, int size)
+    private bool TryDefer(Func<Task?> write, int size)
     {
         lock (_lock)
         {
-            if (!DefersWrites || _hasTurn || _phase != RunPhase.Loading || !CanReachMonitors())
+            if (ConstructorWrites != ConstructorWrites.Deferred || _hasTurn || _phase != RunPhase.Loading || !CanReachMonitors())
             {
                 return false;
             }
@@ -205,7 +201,7 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
         }
     }
 
-    private Func<Task>? TakeDeferred()
+    private Func<Task?>? TakeDeferred()
     {
         lock (_lock)
         {

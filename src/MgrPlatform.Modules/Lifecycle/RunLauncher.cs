@@ -38,11 +38,11 @@ internal sealed class RunLauncher(HostEnvironment env, FeatureRegistry features,
     public string? FindVeto(Plugin plugin)
     {
         var store = env.Backend.Store;
-        var copies = new StoreCopies(env, plugin.Name);
+        var data = new StoredData(store, plugin.Name);
         return features.FindPackageVeto(plugin)
             ?? PendingChange.FindConflict(store, plugin)
             ?? StoreVersionRecord.FindConflict(store, plugin)
-            ?? (copies.NeedsCopy(plugin) && copies.FindSizeProblem() is { } problem
+            ?? (data.NeedsCopy(plugin) && data.FindSizeProblem(env.Options.MaxStoreCopyBytes) is { } problem
                 ? $"{problem}; to migrate it without a copy, run 'ceph module reload {plugin.Name} --no-data-copy'"
                 : null);
     }

@@ -19,6 +19,8 @@ internal sealed class RunSequence(List<ModuleEffect> effects)
 
     public bool IsCurrentSuperseded => CurrentRun?.Phase == RunPhase.Superseded;
 
+    public bool IsMigrating => CurrentRun?.Phase == RunPhase.Migrating;
+
     public bool IsAnyStopping => _runs.Exists(static run => run.Phase >= RunPhase.Draining);
 
     /// <summary>No run is loading or stopping.</summary>

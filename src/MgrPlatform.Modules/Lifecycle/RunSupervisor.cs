@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Threading;
@@ -17,6 +18,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
     private readonly CancellationTokenSource _disposed = new();
     private volatile ModuleRun? _draining;
     private volatile int _lastRun;
+    private Plugin? _stoppedForWrite;
 
     public RunInitializer Initializer { get; } = new(agent, env, shared);
 
@@ -51,7 +53,8 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
             Phases.HandOver.Discard(); // This is a restart and no reload, so an exported state is out of date.
         }
 
-        var entry = new Entry(new RunLoader(agent, shared, order), CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token));
+        var loader = new RunLoader(agent, shared, order, Interlocked.Exchange(ref _stoppedForWrite, null));
+        var entry = new Entry(loader, CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token));
         _entries[order.Run] = entry;
         _lastRun = order.Run;
         _work.Add(SuperviseAsync(order.Run, entry));
@@ -89,6 +92,11 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         if (entry.Loader.Run is not null)
         {
             agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, $"killing run {kill.Run}: {kill.Reason}");
+        }
+
+        if (entry.Loader.Calls is { Changes: { HasStoppedForWrite: true, ConstructorWrites: ConstructorWrites.LoadAlone } } calls)
+        {
+            _stoppedForWrite = calls.Plugin;
         }
 
         // A runner whose load has failed gets a moment to print its output. A constructor in progress must stop at once.

@@ -23,68 +23,35 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
             return false;
         }
 
-        var copies = new StoreCopies(env, run.Plugin.Name);
-        var migrated = new StoreVersionRecord(StoreVersionRecord.CurrentFormat, StoreVersionRecord.VersionOf(run.Plugin))
+        // A repeated step finds partly converted data, so the copy of the first attempt stays, and so does a refusal to be undone.
+        var data = new StoredData(env.Backend.Store, run.Plugin.Name);
+        var copy = data.IsMigrationUnfinished ? data.BeforeMigration : null;
+        var acceptsUndo = run.Plugin.Level.Has(LevelRule.UndoneMigrations) && (copy is null || data.Record.Value!.AcceptsUndo);
+        var version = StoreVersionRecord.VersionOf(run.Plugin);
+        if (data.NeedsCopy(run.Plugin))
         {
-            Copy = await CopyIfNeededAsync(run, copies),
-            AcceptsUndo = run.Plugin.Level.Has(LevelRule.UndoneMigrations),
-        };
-
-        if (!await TryBeginAsync(run, migrated with { MigratingFrom = from }))
-        {
-            return true;
+            await WriteAsync(run, async () => copy = await CopyAsync(run.Plugin.Name, $"before the migration to version {version}"));
         }
 
+        var migrated = new StoreVersionRecord(StoreVersionRecord.CurrentFormat, version) { Copy = copy?.Upload, AcceptsUndo = acceptsUndo };
+        log.Write(LogLevel.Information, ModuleLog.HostSource, $"migrating its stored data from version {from} to {version}");
+        await StoreAsync(run, migrated with { MigratingFrom = from });
         RestoreDroppedKeys(run);
         await CallStepAsync(run, from);
-        await StoreAsync(run, migrated with { Digest = migrated.Copy is null ? null : copies.Store.ComputeDigest() });
+        var digest = copy is null ? null : new StoredData(env.Backend.Store, run.Plugin.Name).ComputeDigest();
+        await StoreAsync(run, migrated with { Digest = digest });
         return true;
     }
 
-    /// <returns>False if older code has been installed since the run loaded. That code could not start on the converted data.</returns>
-    private async Task<bool> TryBeginAsync(ModuleRun run, StoreVersionRecord record)
+    private static Task WriteAsync(ModuleRun run, Func<Task> write) =>
+        run.Calls!.Changes.WriteAsync(write, key: null, size: 0, CancellationToken.None);
+
+    private async Task<StoreCopy> CopyAsync(string module, string reason)
     {
-        var agent = run.Calls!.Agent;
-        var hasBegun = false;
-        await agent.MigrationLock.RunAsync(BeginAsync, CancellationToken.None);
-        return hasBegun;
-
-        async Task BeginAsync()
-        {
-            var isReplaced = agent.Plugin is { Problem: null } next && next.Folder != run.Plugin.Folder
-                && StoreVersionRecord.VersionOf(next) < record.Version && !run.IsDebugged;
-
-            // If the run has exited during the wait for the lock, its successor does not expect another write.
-            if (isReplaced || run.Runner.Ended.IsCompleted)
-            {
-                return;
-            }
-
-            var news = $"migrating its stored data from version {record.MigratingFrom} to {record.Version}";
-            log.Write(LogLevel.Information, ModuleLog.HostSource, news);
-            await StoreAsync(run, record);
-            hasBegun = true;
-        }
-    }
-
-    /// <returns>The upload of the copy; null if there is none.</returns>
-    private async Task<string?> CopyIfNeededAsync(ModuleRun run, StoreCopies copies)
-    {
-        // A repeated step finds partly converted data, so the copy of the first attempt stays.
-        var copy = copies.IsMigrationUnfinished ? copies.BeforeMigration : null;
-        if (copies.NeedsCopy(run.Plugin))
-        {
-            await run.Calls!.Changes.WriteAsync(CopyAsync, size: 0, CancellationToken.None);
-        }
-
-        return copy?.Upload;
-
-        async Task CopyAsync()
-        {
-            var data = await copies.Store.ReadAsync(CancellationToken.None);
-            var reason = $"before the migration to version {StoreVersionRecord.VersionOf(run.Plugin)}";
-            copy = await copies.KeepAsync(data, reason, change: null, CancellationToken.None);
-        }
+        var copies = new StoreCopies(env, module);
+        var copy = await copies.UploadAsync(await copies.Store.ReadAsync(CancellationToken.None), reason, CancellationToken.None);
+        await copies.UpdateAsync(copies.Record.With(copy), CancellationToken.None);
+        return copy;
     }
 
     /// <summary>The run's copy of the store still has the values that its constructor wrote.</summary>
@@ -95,10 +62,8 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
         PairChanges.Send(run.Runner, PairChanges.Store, stored);
     }
 
-    private Task StoreAsync(ModuleRun run, StoreVersionRecord record) => run.Calls!.Changes.WriteAsync(
-        () => StoreVersionRecord.Records.PutAsync(env.Backend, run.Plugin.Name, record, CancellationToken.None),
-        size: 0,
-        CancellationToken.None);
+    private Task StoreAsync(ModuleRun run, StoreVersionRecord record) =>
+        WriteAsync(run, () => StoreVersionRecord.Records.PutAsync(env.Backend, run.Plugin.Name, record, CancellationToken.None));
 
     /// <summary>A large store needs many writes, so the timeout limits only the time in which the step stores nothing.</summary>
     private async Task CallStepAsync(ModuleRun run, int from)

@@ -11,8 +11,11 @@ internal sealed record StoreVersionRecord(int Format, int Version, int? Migratin
 {
     public const int CurrentFormat = 1;
 
+    /// <summary>The record has this format while the data is half replaced, so that mgrp 0.8 does not start the module.</summary>
+    public const int ReplacingFormat = 2;
+
     public static readonly RecordSet<StoreVersionRecord> Records =
-        new("mgr/.store-versions/", CurrentFormat, ManifestJson.Default.StoreVersionRecord)
+        new("mgr/.store-versions/", CurrentFormat, ManifestJson.Default.StoreVersionRecord, newestFormat: ReplacingFormat)
         {
             IsValid = static (_, record) => record is { Version: >= 1, MigratingFrom: null or >= 1 },
             Fallback = "The module does not start; restore the key, or remove it to have the data migrated from version 1",
@@ -37,20 +40,17 @@ internal sealed record StoreVersionRecord(int Format, int Version, int? Migratin
     public static string? FindConflict(KeySnapshot store, Plugin plugin) => Records.Find(store, plugin.Name) switch
     {
         { Problem: { } problem } => $"the version of its stored data is unknown, because {problem}",
-        { Value: { } stored } when stored.IsTooNewFor(plugin) =>
+        { Value.Format: ReplacingFormat } => $"its stored data is half replaced; finish that with 'ceph module import {plugin.Name}'",
+        { Value: { } stored } when stored.Version > VersionOf(plugin) =>
             $"its stored data has version {stored.Version}, but this code has store_version {VersionOf(plugin)}; install the newer code",
         _ => null,
     };
 
     /// <summary>The version that this code has to migrate from; null if the data is up to date.</summary>
-    public static int? FindMigration(KeySnapshot store, Plugin plugin) => FindMigration(Records.Find(store, plugin.Name).Value, plugin);
-
-    /// <inheritdoc cref="FindMigration(KeySnapshot, Plugin)"/>
-    public static int? FindMigration(StoreVersionRecord? record, Plugin plugin)
+    public static int? FindMigration(KeySnapshot store, Plugin plugin)
     {
+        var record = Records.Find(store, plugin.Name).Value;
         var version = record?.MigratingFrom ?? record?.Version ?? 1;
         return version < VersionOf(plugin) ? version : null;
     }
-
-    public bool IsTooNewFor(Plugin plugin) => Version > VersionOf(plugin);
 }

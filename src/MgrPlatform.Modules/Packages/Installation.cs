@@ -17,6 +17,12 @@ internal sealed record Installation(
     /// <summary>What a rollback sets the options to that arrived with <see cref="Current"/>. Null for one that was not set.</summary>
     public Dictionary<string, string?>? PreviousOptions { get; init; }
 
+    /// <summary>The values that those options got. mgrp 0.9 ignores this and the next member.</summary>
+    public Dictionary<string, string?>? Options { get; init; }
+
+    /// <summary>The version that the last change has undone, if that was a manual or an automatic rollback.</summary>
+    public string? RolledBackFrom { get; init; }
+
     [JsonIgnore]
     public IEnumerable<StoredPackage> Packages => new[] { Current, Previous, Watch?.Older }.OfType<StoredPackage>();
 

@@ -10,6 +10,7 @@ namespace MgrPlatform.Modules.Packages;
 /// not watch schedules began the upgrade.
 /// </param>
 /// <param name="OlderOptions"><see cref="Installation.PreviousOptions"/> before the upgrade.</param>
+/// <param name="OlderValues"><see cref="Installation.Options"/> before the upgrade.</param>
 internal sealed record PendingWatch(
     string Id, int Seconds, StoredPackage? Older = null, bool WasRolledBack = false, string? FailingSchedules = null,
-    Dictionary<string, string?>? OlderOptions = null);
+    Dictionary<string, string?>? OlderOptions = null, Dictionary<string, string?>? OlderValues = null);

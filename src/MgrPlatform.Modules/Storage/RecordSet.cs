@@ -37,6 +37,16 @@ internal abstract class RecordSet(string prefix)
 
     public Task RemoveAsync(IClusterStore store, string name, CancellationToken cancellationToken) =>
         store.SetStoreAsync(prefix + name, null, cancellationToken);
+
+    /// <summary>The keys of earlier terms go first, so that an interruption brings no older version of a record back.</summary>
+    public async Task RemoveAllAsync(IClusterStore store, string module, CancellationToken cancellationToken)
+    {
+        // The names are sorted as text, so a stable sort by length puts the numbers of the terms in order.
+        foreach (var name in NamesOf(store.Store, module).OrderBy(static name => name.Length))
+        {
+            await RemoveAsync(store, name, cancellationToken);
+        }
+    }
 }
 
 /// <inheritdoc cref="RecordSet"/>
@@ -47,8 +57,9 @@ internal sealed class RecordSet<T>(string prefix, Func<string, Stored<T>> decode
     private const string Damaged = "is damaged";
 
     /// <summary>For JSON objects that have their format number in the member <c>format</c>.</summary>
-    public RecordSet(string prefix, int format, JsonTypeInfo<T> type)
-        : this(prefix, json => DecodeJson(json, format, type), record => JsonSerializer.Serialize(record, type))
+    /// <param name="newestFormat">The type also reads the later formats up to this one.</param>
+    public RecordSet(string prefix, int format, JsonTypeInfo<T> type, int? newestFormat = null)
+        : this(prefix, json => DecodeJson(json, format, newestFormat ?? format, type), record => JsonSerializer.Serialize(record, type))
     {
     }
 
@@ -86,14 +97,14 @@ internal sealed class RecordSet<T>(string prefix, Func<string, Stored<T>> decode
     public Task PutAsync(IClusterStore store, string name, T? record, CancellationToken cancellationToken) =>
         store.SetStoreAsync(Prefix + name, record is null ? null : encode(record), cancellationToken);
 
-    private static Stored<T> DecodeJson(string json, int format, JsonTypeInfo<T> type)
+    private static Stored<T> DecodeJson(string json, int oldest, int format, JsonTypeInfo<T> type)
     {
         try
         {
             var options = new JsonDocumentOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
             using var document = JsonDocument.Parse(json, options);
             var found = document.RootElement.GetProperty("format").GetInt32();
-            return found == format
+            return found >= oldest && found <= format
                 ? new Stored<T>(JsonSerializer.Deserialize(json, type))
                 : new Stored<T>(null, $"has format {found}, but this mgrp reads format {format}; upgrade mgrp", IsNewer: true);
         }

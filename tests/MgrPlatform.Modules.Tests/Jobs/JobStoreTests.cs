@@ -1,6 +1,5 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Administration;
 using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Storage;
 using MgrPlatform.TestKit;
@@ -67,7 +66,7 @@ public sealed class JobStoreTests
         var jobs = new JobStore(_backend, "m");
         var store = new WatchedStore(_backend, () => Assert.DoesNotContain(jobs.Peek(), static job => job.Steps == 0));
 
-        await PurgeSteps.DeleteRecordsAsync(store, [JobStore.Records], "m", Token);
+        await JobStore.Records.RemoveAllAsync(store, "m", Token);
 
         Assert.Empty(_backend.Store.Below(JobStore.Prefix));
     }

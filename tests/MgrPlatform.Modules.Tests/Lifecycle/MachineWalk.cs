@@ -22,6 +22,7 @@ internal sealed class MachineWalk
     private bool _wanted;
     private bool _stopped;
     private int _candidatesBefore;
+    private ModuleInput.Suspend? _suspension;
 
     public MachineWalk(int seed)
     {
@@ -52,6 +53,7 @@ internal sealed class MachineWalk
     /// <summary>Lets everything that is under way come to its end, then nobody may be left waiting.</summary>
     private void Settle()
     {
+        Play(new ModuleInput.Resume());
         for (var step = 0; step < 100 && NextEnd() is { } input; step++)
         {
             Play(input);
@@ -93,7 +95,7 @@ internal sealed class MachineWalk
         var starting = _runs.Values.Where(run => run.Phase == Phase.Starting).ToList();
         var up = _runs.Values.Where(run => run.Phase == Phase.Up).ToList();
         var stray = _random.Next(1, Math.Max(2, _machine.LastRun + 1));
-        switch (_random.Next(27))
+        switch (_random.Next(30))
         {
             case 0 or 1:
                 return new ModuleInput.Enabled();
@@ -131,6 +133,10 @@ internal sealed class MachineWalk
                 return new ModuleInput.RunMustLoadAlone(Any(starting).Number);
             case 21 when up.Find(static run => run.Served) is { } served:
                 return new ModuleInput.RunOutdated(served.Number);
+            case 23 when _suspension is null:
+                return new ModuleInput.Suspend(_random.Next(2) == 0 ? _machine.CurrentRun : null);
+            case 23 or 24 or 25 when _suspension is not null:
+                return new ModuleInput.Resume();
             case 18:
                 return new ModuleInput.Warmed();
             default:
@@ -177,6 +183,9 @@ internal sealed class MachineWalk
             case ModuleInput.Stop:
                 (_wanted, _isStandby, _stopped) = (false, false, true);
                 break;
+            case ModuleInput.Suspend or ModuleInput.Resume:
+                _suspension = input as ModuleInput.Suspend;
+                break;
             case ModuleInput.Reload:
                 _waiters.Add(_machine.LastRun + 1);
                 break;
@@ -200,6 +209,7 @@ internal sealed class MachineWalk
         {
             case ModuleEffect.StartRun start:
                 Require(!_stopped && _wanted, "a run was started of a module that nobody wants");
+                Require(_suspension is null, "a run was started of a suspended module");
                 Require(_runs.TryAdd(start.Run, new Run(start.Run)), "a run's number was used twice");
                 _runs[start.Run].IsAttached = start.IsAttached;
                 break;
@@ -262,6 +272,10 @@ internal sealed class MachineWalk
         Require(_machine.IsOnStandby == _isStandby, "it does not know whether it is held back");
         Require(_machine.CurrentRun is not { } current || _runs[current].Phase == Phase.Up, "a run that is gone is in charge");
         Require(_route is not { } routed || !_runs[routed].IsOutdated || candidates == 1, "nothing replaces an outdated run");
+        var others = _runs.Values
+            .Where(run => run.Phase != Phase.Gone && (run.Number != _suspension?.KeptRun || run.IsKilled || run.IsRetired));
+        Require(_suspension is null || others.All(static run => run.IsKilled || run.IsRetired), "a suspended module keeps a run");
+        Require(_machine.IsSuspending == (_suspension is not null && others.Any()), "a suspension is complete before the last exit");
         Require(candidates <= 1, "two runs are coming up");
         Require(
             _machine.State == (_isStandby ? ModuleState.Warm : ModuleState.Running) == (_machine.CurrentRun is not null),

@@ -56,7 +56,7 @@ internal sealed class PackageHost : IAsyncDisposable
     public byte[] Package(string version, int ballast = 0, string more = "", string fields = "") =>
         File.ReadAllBytes(TestPackage.Make(Test.Folder, version, ballast, more, fields));
 
-    public async Task<CommandResult> SayAsync(string words, byte[]? input = null, Func<bool>? hasClientGone = null)
+    public async Task<CommandResult> SayAsync(string words, byte[]? input = null, Func<bool>? hasClientGone = null, string? id = null)
     {
         var binding = ArgumentBinder.Bind(Test.Host.Commands, words.Split(' '));
         if (binding.Command is not { } command)
@@ -64,7 +64,11 @@ internal sealed class PackageHost : IAsyncDisposable
             return binding.Failure;
         }
 
-        var request = new CommandRequest(command, input, CommandCaller.Local) { HasClientGone = hasClientGone ?? (static () => false) };
+        var request = new CommandRequest(command, input, CommandCaller.Local)
+        {
+            HasClientGone = hasClientGone ?? (static () => false),
+            Id = id,
+        };
         return await Test.Host.ExecuteAsync(request, CancellationToken.None);
     }
 

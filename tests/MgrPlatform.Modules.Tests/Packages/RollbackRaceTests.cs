@@ -4,7 +4,7 @@ using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Packages;
 
-/// <summary>A migration begins or finishes after a rollback has decided what to do with the data, while it tries the older code.</summary>
+/// <summary>A migration begins or finishes while a rollback tries the older code.</summary>
 [Trait("tier", "slow")]
 public sealed class RollbackRaceTests
 {
@@ -18,7 +18,7 @@ public sealed class RollbackRaceTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_migration_that_begins_makes_the_rollback_advise_a_repeat_which_restores_the_copy()
+    public async Task A_migration_that_begins_is_stopped_and_undone()
     {
         await using var host = await StartAsync();
         host.Test.Backend.Disable("hello");
@@ -30,8 +30,7 @@ public sealed class RollbackRaceTests
             await UntilStoredAsync(host, "begun");
         });
 
-        Assert.EndsWith("a migration has just begun; nothing was changed, so repeat the command", result.Status, StringComparison.Ordinal);
-        await host.AskAsync("module rollback hello");
+        Assert.True(result.IsSuccess, result.Status);
         Assert.Equal("1.0.0", await host.AskAsync("hello"));
         Assert.Empty(host.Test.Backend.Store.Below("mgr/hello/"));
     }
@@ -49,9 +48,10 @@ public sealed class RollbackRaceTests
             await UntilStoredAsync(host, "new");
         });
 
-        Assert.EndsWith("repeat the command with --restore-data", result.Status, StringComparison.Ordinal);
+        Assert.Contains("repeat the command with --restore-data", result.Status, StringComparison.Ordinal);
         Assert.True((await upgrade).IsSuccess);
         Assert.Equal("yes", host.Test.Backend.Store["mgr/hello/new"]);
+        Assert.Equal("2.0.0", await host.AskAsync("hello"));
     }
 
     /// <summary>Installs a version that does not finish loading while the file <c>hold</c> exists.</summary>

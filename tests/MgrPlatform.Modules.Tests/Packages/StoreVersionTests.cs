@@ -79,7 +79,7 @@ public sealed class StoreVersionTests
 
         var rollback = host.AskAsync("module rollback hello --force");
         await Eventually.SeeAsync(
-            () => host.Test.Host.FindAgent("hello")!.Plugin!.Version, static version => version == "1.0.0", "committed", Token);
+            () => host.Test.Host.FindAgent("hello")!.Snapshot.IsSuspending, static waits => waits, "waiting for the step", Token);
         host.Test.Backend.SetStore(["mgr/hello/go"], "yes");
 
         await rollback;
@@ -171,9 +171,9 @@ public sealed class StoreVersionTests
     public async Task Force_does_not_replace_a_record_that_cannot_be_read()
     {
         await using var host = await PackageHost.StartAsync();
-        host.Test.Backend.SetStore([Key], """{"format":2}""");
+        host.Test.Backend.SetStore([Key], """{"format":3}""");
 
-        await host.RefusesAsync("module install --force", Package(host, 2), $"{Key} has format 2");
+        await host.RefusesAsync("module install --force", Package(host, 2), $"{Key} has format 3");
     }
 
     [Fact]

@@ -33,6 +33,20 @@ public sealed class UpgradeOptionTests
         Assert.Equal([$"{Days}=7", "mgr/hello/log_level=info"], Options(host));
     }
 
+    [Fact]
+    public async Task A_rollback_keeps_a_value_that_was_changed_after_the_upgrade()
+    {
+        await using var host = await StartAsync();
+        await host.AskAsync("module upgrade hello --option days=30 --option hosts=a", Package(host, "1.1.0"));
+        await host.Test.Backend.SetOptionAsync(Days, "365", TestContext.Current.CancellationToken);
+
+        var result = await host.SayAsync("module rollback hello");
+
+        await ServedAsync(host, "7;30;365;");
+        Assert.Equal([$"{Days}=365", "mgr/hello/log_level=info"], Options(host));
+        Assert.Matches("previous values again: hosts\n.*keep their values: days$", result.Status);
+    }
+
     [Theory]
     [InlineData("--option days=999", "cannot be '999'")]
     [InlineData("--option day=1", "did you mean 'days'")]

@@ -39,7 +39,7 @@ public sealed class UpgradeWatchTests : IDisposable
         await using var host = await PackageHost.StartAsync();
         await host.AskAsync("module install", host.Package("0.9.0"));
         await host.AskAsync("module upgrade hello", host.Package("1.0.0"));
-        var record = RecordOf(host);
+        var record = $$"""{{RecordOf(host)[..^1]}},"rolled_back_from":"2.0.0"}""";
 
         var result = await host.SayAsync(LongWatch, host.Package("2.0.0", more: code));
 

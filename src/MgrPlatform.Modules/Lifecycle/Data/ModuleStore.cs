@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Unicode;
 using MgrPlatform.Modules.Backend;
@@ -11,24 +10,8 @@ internal sealed class ModuleStore(IModuleBackend backend, string module)
 {
     private IEnumerable<KeyValuePair<string, string>> Pairs => backend.Store.Below(StoreKey.PrefixOf(module));
 
-    /// <summary>The length of its keys and values.</summary>
-    public long CountBytes() =>
-        Pairs.Sum(static pair => (long)Encoding.UTF8.GetByteCount(pair.Key) + Encoding.UTF8.GetByteCount(pair.Value));
-
-    /// <summary>A hash that changes with every key and value.</summary>
-    public string ComputeDigest()
-    {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach (var (key, value) in Pairs)
-        {
-            hash.AppendData(Encoding.UTF8.GetBytes($"{key.Length},{value.Length}:{key}{value}"));
-        }
-
-        return Convert.ToHexStringLower(hash.GetHashAndReset());
-    }
-
     /// <summary>The keys and their version at one moment.</summary>
-    /// <remarks>The result shares the manager's values. A caller that holds it while they are replaced keeps the old ones in memory.</remarks>
+    /// <remarks>The result shares the manager's values. Holding it while they are replaced keeps the old ones in memory.</remarks>
     public async Task<StoreExport> ReadAsync(CancellationToken cancellationToken)
     {
         var store = backend.Store;

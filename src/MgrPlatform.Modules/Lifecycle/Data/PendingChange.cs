@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Storage;
@@ -27,6 +28,17 @@ internal sealed record PendingChange(
         Fallback = "The module does not start, because its options or data may be half changed; check them, and remove the key",
         IsPurged = true,
     };
+
+    /// <inheritdoc cref="StoreCopy.IsLeftover"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUndo { get; init; }
+
+    /// <summary>The host, and not the operator, has set <see cref="SkipsCopy"/>, so that mgrp 0.9 copies no half-replaced data.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool NeededNoCopy { get; init; }
+
+    /// <summary>Identifies the command of an import, so that it runs once although its client resends it.</summary>
+    public string? Request { get; init; }
 
     /// <summary>The changes that are in force, oldest first. There are two only if an import has taken over from another change.</summary>
     public static List<PendingChange> InForce(KeySnapshot store, string module)

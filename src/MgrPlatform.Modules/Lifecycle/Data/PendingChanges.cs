@@ -11,6 +11,8 @@ namespace MgrPlatform.Modules.Lifecycle.Data;
 /// <summary>Carries out each <see cref="PendingChange"/>. Thread-safe.</summary>
 internal sealed partial class PendingChanges(HostEnvironment env, ModuleDirectory modules, HostSignals signals)
 {
+    private const int RememberedImports = 8;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
 
@@ -124,20 +126,22 @@ internal sealed partial class PendingChanges(HostEnvironment env, ModuleDirector
         string module, StoreCopies copies, PendingChange change, StoreCopy data, CancellationToken cancellationToken)
     {
         var wanted = await copies.LoadAsync(data, cancellationToken);
-        var present = await copies.Store.ReadAsync(cancellationToken);
-        var isKept = copies.Record.Copies.Any(copy => copy.Change == change.Id);
-        var isWorthless = copies.IsMigrationUnfinished || present.Values.Count == 0 || ModuleStore.HaveSameValues(present, wanted);
-        if (!change.SkipsCopy && !isKept && !isWorthless)
+        var version = StoreVersionRecord.Records.Find(env.Backend.Store, module).Value ?? new(StoreVersionRecord.CurrentFormat, 1);
+        var isWhole = version.Format != StoreVersionRecord.ReplacingFormat;
+        var record = copies.Record.WithRestored(data);
+        if (isWhole && (!change.SkipsCopy || change.NeededNoCopy))
         {
-            var reason = change.Package is null ? "before an import" : "before a rollback";
-            await copies.KeepAsync(present, reason, change.Id, cancellationToken);
-        }
-        else if (!change.SkipsCopy && !isKept)
-        {
-            // After an interruption, the half-replaced data would look worth a copy.
-            await PendingChange.Records.PutAsync(env.Backend, $"{module}/{change.Id}", change with { SkipsCopy = true }, cancellationToken);
+            record = await KeepPresentAsync(module, copies, change, wanted, cancellationToken) is { } copy ? record.With(copy) : record;
         }
 
+        if (change.Request is { } request)
+        {
+            record = record with { Imports = [.. (record.Imports ?? []).Prepend(request).Distinct().Take(RememberedImports)] };
+        }
+
+        await copies.UpdateAsync(record, cancellationToken);
+        version = version with { Format = StoreVersionRecord.ReplacingFormat };
+        await StoreVersionRecord.Records.PutAsync(env.Backend, module, version, cancellationToken);
         await copies.Store.ReplaceAsync(wanted, cancellationToken);
 
         // The state that the last run had in memory belongs to the data that is gone.
@@ -146,6 +150,24 @@ internal sealed partial class PendingChanges(HostEnvironment env, ModuleDirector
         var news = $"its stored data was replaced ({data.Describe()})";
         agent?.Log.Write(LogLevel.Information, ModuleLog.HostSource, news);
         env.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "info", $"Module {module}: {news}"));
+    }
+
+    /// <returns>The uploaded copy of the data that is about to be replaced; null if nothing would be lost.</returns>
+    private async Task<StoreCopy?> KeepPresentAsync(
+        string module, StoreCopies copies, PendingChange change, StoreExport wanted, CancellationToken cancellationToken)
+    {
+        var present = await copies.Store.ReadAsync(cancellationToken);
+        if (present.Values.Count == 0 || ModuleStore.HaveSameValues(present, wanted))
+        {
+            var noted = change with { SkipsCopy = true, NeededNoCopy = true };
+            await PendingChange.Records.PutAsync(env.Backend, $"{module}/{change.Id}", noted, cancellationToken);
+            return null;
+        }
+
+        // If this change has a copy already, mgrp 0.9 may have replaced a part of the data since.
+        var isLeftover = change.IsUndo || copies.Record.Copies.Any(kept => kept.Change == change.Id);
+        var copy = await copies.UploadAsync(present, change.Package is null ? "before an import" : "before a rollback", cancellationToken);
+        return copy with { Change = change.Id, IsLeftover = isLeftover };
     }
 
     [LoggerMessage(EventId = 4049, Level = LogLevel.Warning, Message = "Module {Module}: {What}: {Reason}; retrying")]

@@ -1,9 +1,7 @@
-using System.Diagnostics.CodeAnalysis;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
 using Microsoft.Extensions.Logging;
@@ -21,60 +19,25 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
 
     public StoreCopyRecord Record => StoreCopyRecord.Of(env.Backend.Store, module);
 
-    /// <summary>The copy that was made before the last migration, if it is still kept.</summary>
-    public StoreCopy? BeforeMigration => Array.Find(Record.Copies, IsBeforeMigration);
-
-    private StoreVersionRecord? Version => StoreVersionRecord.Records.Find(env.Backend.Store, module).Value;
-
-    /// <summary>No run has worked on the data since <see cref="BeforeMigration"/>, so restoring that copy loses nothing.</summary>
-    public bool IsMigrationUnfinished => Version?.MigratingFrom is not null && BeforeMigration is not null;
-
-    /// <summary>The data is still exactly what the migration has produced.</summary>
-    public bool IsUnchangedSinceMigration() => Version?.Digest is { } digest && digest == Store.ComputeDigest();
-
-    /// <summary>Why the present data cannot be copied; null if it can.</summary>
-    public string? FindSizeProblem() => Store.CountBytes() > env.Options.MaxStoreCopyBytes
-        ? $"its store is larger than the {env.Options.MaxStoreCopyBytes / 1048576.0:0.###} MiB that the manager can keep a copy of"
-        : null;
-
-    /// <summary>The newest copy that this code can start on.</summary>
-    public StoreCopy? FindReadable(Plugin plugin) =>
-        Array.Find(Record.Copies, copy => copy.StoreVersion <= StoreVersionRecord.VersionOf(plugin));
-
-    /// <summary>Its number for <c>module export --copy</c>, from 1 for the newest; 0 if it is not kept.</summary>
-    public int NumberOf(StoreCopy? copy) => Array.FindIndex(Record.Copies, each => each.Upload == copy?.Upload) + 1;
-
-    /// <summary>Whether it is the copy of the last migration. Any other one is older than what that migration began with.</summary>
-    public bool IsBeforeMigration([NotNullWhen(true)] StoreCopy? copy) => copy is not null && copy.Upload == Version?.Copy;
-
-    /// <summary>This code would raise the version of the data, and no copy leads back.</summary>
-    public bool IsCopyDue(Plugin plugin) => (Version?.Version ?? 1) < StoreVersionRecord.VersionOf(plugin) && !IsMigrationUnfinished;
-
-    /// <summary>A copy is due, and the operator has not waived it.</summary>
-    public bool NeedsCopy(Plugin plugin) => IsCopyDue(plugin) && Record.WaivedFor != StoreVersionRecord.VersionOf(plugin);
-
     /// <param name="version">The <c>store_version</c> whose migration needs no copy; null withdraws a waiver.</param>
     public Task WaiveAsync(int? version, CancellationToken cancellationToken) => Record.WaivedFor == version
         ? Task.CompletedTask
         : StoreCopyRecord.Records.PutAsync(env.Backend, module, Record with { WaivedFor = version }, cancellationToken);
 
-    /// <summary>Adds the data to the module's copies, and deletes the oldest one if there are too many.</summary>
-    /// <param name="change">See <see cref="StoreCopy.Change"/>.</param>
-    public async Task<StoreCopy> KeepAsync(StoreExport data, string reason, string? change, CancellationToken cancellationToken)
+    public static string DescribeEviction(StoreCopy copy) =>
+        $"a copy of its store was deleted ({copy.Describe()}), because the cluster keeps only {StoreCopyRecord.MaxCopies}";
+
+    /// <summary>Stores a changed <see cref="Record"/>, and deletes the copies that it no longer has.</summary>
+    public async Task UpdateAsync(StoreCopyRecord wanted, CancellationToken cancellationToken)
     {
-        var copy = await UploadAsync(data, reason, cancellationToken) with { Change = change };
-        var record = Record;
+        var old = Record;
+        await StoreCopyRecord.Records.PutAsync(env.Backend, module, wanted, cancellationToken);
+        foreach (var copy in old.FindEvicted(wanted))
+        {
+            env.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "info", $"Module {module}: {DescribeEviction(copy)}"));
+        }
 
-        // An upgrade that fails again and again must not displace the other copies.
-        var others = record.Copies.Where(other => (other.Sha256, other.StoreVersion) != (copy.Sha256, copy.StoreVersion)).ToList();
-
-        // Imports must not displace the copy that a rollback needs.
-        var wayBack = others.Find(other => other.StoreVersion < copy.StoreVersion);
-        var chosen = others.OrderBy(other => other != wayBack).Take(StoreCopyRecord.MaxCopies - 1).ToHashSet();
-        StoreCopy[] kept = [copy, .. others.Where(chosen.Contains)];
-        await StoreCopyRecord.Records.PutAsync(env.Backend, module, record with { Copies = kept }, cancellationToken);
-        await SweepAsync(record.Copies.Except(kept), cancellationToken);
-        return copy;
+        await SweepAsync(old.Copies.Where(copy => !wanted.Copies.Any(kept => kept.Upload == copy.Upload)), cancellationToken);
     }
 
     /// <summary>Stores the pieces of a copy. They are swept later, unless a record refers to them by then.</summary>
@@ -136,15 +99,8 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
     }
 
     /// <summary>For <c>module purge</c>, which deletes the records afterwards.</summary>
-    public async Task PurgeAsync(CancellationToken cancellationToken)
-    {
-        var store = env.Backend.Store;
-        if (StoreCopyRecord.Records.Find(store, module).Exists || PendingChange.Records.NamesOf(store, module).Any())
-        {
-            var uploads = await _pieces.ListAsync(cancellationToken);
-            await _pieces.RemoveAsync(uploads.SelectMany(static keys => keys), cancellationToken);
-        }
-    }
+    public async Task PurgeAsync(CancellationToken cancellationToken) =>
+        await _pieces.RemoveAsync((await _pieces.ListAsync(cancellationToken)).SelectMany(static keys => keys), cancellationToken);
 
     private static string Checksum(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 

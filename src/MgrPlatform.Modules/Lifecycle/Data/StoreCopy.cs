@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Lifecycle.Data;
@@ -11,6 +12,16 @@ internal sealed record StoreCopy(
     string Upload, int Pieces, string Sha256, int StoreVersion, int Keys, DateTimeOffset Time, string Reason, int? MigratingFrom = null,
     string? Change = null)
 {
+    /// <summary>It has been restored, so the module has had all of its data since.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WasRestored { get; init; }
+
+    /// <summary>It holds what a failed migration or an interrupted replacement had made of another copy.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsLeftover { get; init; }
+
+    public bool HasSameData(StoreCopy other) => Sha256 == other.Sha256 && StoreVersion == other.StoreVersion;
+
     public string Describe() => string.Create(
         CultureInfo.InvariantCulture, $"version {StoreVersion}, {Keys} key(s), made {Time.UtcDateTime:yyyy-MM-ddTHH:mm:ssZ} {Reason}");
 }

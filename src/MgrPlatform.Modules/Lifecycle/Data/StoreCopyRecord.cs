@@ -19,6 +19,28 @@ internal sealed record StoreCopyRecord(int Format, StoreCopy[] Copies, int? Waiv
         IsPurged = true,
     };
 
+    /// <summary>The <see cref="PendingChange.Request"/> of the last few imports, newest first.</summary>
+    public string[]? Imports { get; init; }
+
     /// <summary>An unreadable record counts as empty, so that the next migration still gets its copy.</summary>
     public static StoreCopyRecord Of(KeySnapshot store, string module) => Records.Find(store, module).Value ?? new(CurrentFormat, []);
+
+    /// <summary>The copies of this record whose data the later one lacks.</summary>
+    public IEnumerable<StoreCopy> FindEvicted(StoreCopyRecord later) => Copies.Where(copy => !later.Copies.Any(copy.HasSameData));
+
+    public StoreCopyRecord WithRestored(StoreCopy restored) =>
+        this with { Copies = [.. Copies.Select(copy => copy.Upload == restored.Upload ? copy with { WasRestored = true } : copy)] };
+
+    /// <summary>Adds a copy in place of an equal one. If there are then too many, the one that is needed least is evicted.</summary>
+    public StoreCopyRecord With(StoreCopy added)
+    {
+        var others = Copies.Where(other => !other.HasSameData(added)).ToList();
+        var isKnown = Copies.Any(other => other.HasSameData(added) && !other.IsLeftover);
+
+        // Imports must not displace the copy that a rollback needs.
+        var wayBack = others.Find(other => other.StoreVersion < added.StoreVersion && !other.WasRestored && !other.IsLeftover);
+        var kept = others.OrderBy(static other => other.WasRestored).ThenBy(static other => other.IsLeftover)
+            .ThenBy(other => other != wayBack).Take(MaxCopies - 1).ToHashSet();
+        return this with { Copies = [added with { IsLeftover = added.IsLeftover && !isKnown }, .. others.Where(kept.Contains)] };
+    }
 }

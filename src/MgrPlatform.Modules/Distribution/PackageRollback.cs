@@ -1,0 +1,112 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Lifecycle.Data;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary><c>module rollback</c>. It undoes only the version that its sender has named, or that was installed when it arrived.</summary>
+internal sealed class PackageRollback(
+    HostEnvironment env, PackageLocks locks, PackageStore store, PackageCache cache, PackageChanges changes, PackageReviewer reviewer,
+    UpgradeWatch watch, ChangePlanner planner)
+{
+    /// <param name="from">The version to undo; null for the one that is installed.</param>
+    public async Task<PackageOutcome> RollBackAsync(
+        string module, string? from, bool isGranted, DataOrder order, ClientWatch client, CancellationToken cancellationToken)
+    {
+        // An automatic rollback is committed long before the failed upgrade returns. Until then, the sender still means that upgrade.
+        var watched = watch.FindVersion(module);
+        var seen = (await store.ReadAsync(client.Token)).Find(module) ?? throw PackageInstaller.NotInstalled(module);
+        var isChangePending = seen.Change is { } id && PendingChange.Find(env.Backend.Store, module)?.Id == id;
+        from ??= seen.RolledBackFrom is { } undone && (undone == watched || isChangePending) ? undone : seen.Current.Version;
+        if (seen.Previous is { } expected && PackageVersion.AreSame(from, seen.Current.Version))
+        {
+            await cache.EnsureAsync(module, expected, store, client.Token); // This may be a download, so it comes before the lock.
+        }
+
+        PackageOutcome outcome;
+        PackageChange change;
+        using (await locks.LockAsync(module, client.Token))
+        {
+            await planner.RequireWholeDataAsync(module, client.Token);
+            var records = await store.ReadAsync(client.Token);
+            var old = records.Find(module) ?? throw PackageInstaller.NotInstalled(module);
+            if (!PackageVersion.AreSame(from, old.Current.Version) || old.Previous is not { } previous)
+            {
+                return await RepeatAsync(module, old, from, order, cancellationToken);
+            }
+
+            await cache.EnsureAsync(module, previous, store, client.Token);
+            try
+            {
+                changes.Admit(records, previous.Sha256); // Its key may have lost the cluster's trust.
+            }
+            catch (CommandException error) when (error.Errno == Errno.PermissionDenied && records.RequiresSignature)
+            {
+                var remedy = "To allow unsigned packages, run 'ceph module trust require off'";
+                throw new CommandException(error.Errno, $"cannot roll back to {module} {previous.Version}: {error.Message}. {remedy}");
+            }
+
+            var review = reviewer.Review(records, module, previous.Sha256, old.Current);
+            review.Enforce(isGranted);
+            var plugin = changes.PluginOf(module, previous);
+            await changes.TryAsync(plugin, order, ChooseOptions(module, old, isGranted), client.Token);
+            var level = PackagePreview.DescribeLevel(changes.FindLevel(module, old), plugin);
+            client.ThrowIfGone();
+            var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true) { RolledBackFrom = old.Current.Version };
+            change = new PackageChange(plugin, wanted, order, ChooseOptions(module, old, isGranted));
+            var kept = old.PreviousOptions?.Keys.Except(planner.ReadRollbackOptions(module, old).Keys).ToList();
+            var data = await changes.ChangeAsync(change, old, cancellationToken);
+            outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference)
+            {
+                Note = PackageOutcome.Lines(
+                    level,
+                    data.Describe(order),
+                    Describe("these options have their previous values again", change.Options?.Keys),
+                    Describe("these options were changed after the upgrade, and keep their values", kept)),
+            };
+        }
+
+        return await changes.ConcludeAsync(outcome, change.Code, isEnabled: false, client, cancellationToken);
+    }
+
+    private static string Describe(string what, IReadOnlyCollection<string>? options) =>
+        options is { Count: > 0 } ? $"note: {what}: {string.Join(", ", options.Order(StringComparer.Ordinal))}" : "";
+
+    /// <summary>The earlier value of the option <c>sandbox</c> may give more access.</summary>
+    private Dictionary<string, string?> ChooseOptions(string module, Installation old, bool isGranted) =>
+        planner.ReadRollbackOptions(module, old).Where(option => isGranted || option.Key != OperatorSandbox.OptionName).ToDictionary();
+
+    /// <summary>Replies to a command that finds nothing to undo. It succeeds if that version was undone already.</summary>
+    private async Task<PackageOutcome> RepeatAsync(
+        string module, Installation installed, string from, DataOrder order, CancellationToken cancellationToken)
+    {
+        var version = installed.Current.Version;
+        var isInstalled = PackageVersion.AreSame(from, version);
+        if (isInstalled && !installed.RolledBack)
+        {
+            throw new CommandException(
+                Errno.NotFound, $"cannot roll back: {module} {version} is the first version installed in this cluster");
+        }
+
+        if (!isInstalled && !(installed.RolledBackFrom is { } undone && PackageVersion.AreSame(from, undone)))
+        {
+            throw new CommandException(
+                Errno.Stale, $"nothing was changed, because {module} now has version {version}, and not {ModuleText.Printable(from)}");
+        }
+
+        if (order.IsForced)
+        {
+            await cache.EnsureAsync(module, installed.Current, store, cancellationToken);
+            await changes.TryFinishDowngradeAsync(changes.PluginOf(module, installed.Current), installed, cancellationToken);
+        }
+
+        var rest = installed.Previous is null ? "the cluster keeps no older version" : "nothing was changed";
+        return new PackageOutcome($"{module} was already rolled back to {version}; {rest}")
+        {
+            Note = order.Restores ? DataPlan.NothingRestored : "",
+        };
+    }
+}
