@@ -9,6 +9,8 @@ from .step import Step, Uses
 RELEASES = checkout.releases()
 # The manager's upgrade test uses secrets, which these lack.
 ONLY_MONITOR_UPGRADES = ('0.1.0', '0.2.0')
+# From this release, a manager that cannot use a package yields to a standby.
+FIRST_THAT_YIELDS = [0, 8, 0]
 
 UNPACK = '''
 cd "$1"
@@ -62,4 +64,7 @@ def upgrades(context: Context, unpack: Step, versions: Iterable[str]) -> list[St
         if version not in ONLY_MONITOR_UPGRADES:
             steps.append(Step(f'upgrade/{version}/managers', ['tests/assets/manager/mixed-versions.sh', old, context.mgrp], 20,
                               ['jq'], [unpack, build]))
+        if [int(number) for number in version.split('.')] >= FIRST_THAT_YIELDS:
+            steps.append(Step(f'upgrade/{version}/sdk', ['tests/assets/manager/newer-sdk.sh', old, context.mgrp], 20,
+                              ['dotnet', 'jq'], [unpack, build]))
     return steps

@@ -51,16 +51,7 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
             Warnings.AddRange(defaults.Warnings());
         }
 
-        // An inferred level is not recorded, so that the package keeps the level of the code that it replaces.
-        if (plugin.Manifest?.Level is not null || plugin.IsPartOfCeph)
-        {
-            var packed = Path.Combine(Scratch, "packed.json");
-            var record = plugin.Level.PackedField(plugin.Language, isNewBuild: project is not null);
-            PackedManifest.Write(manifest, record, plugin.Level.MustEndManifest, packed);
-            manifest = packed;
-        }
-
-        _files.Sources[PluginManifest.FileName] = manifest;
+        _files.Sources[PluginManifest.FileName] = AddRecords(manifest, isNewBuild: project is not null);
         return _files.Sources;
     }
 
@@ -118,6 +109,27 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         var (manifest, problems) = ManifestReader.ReadFile(file);
         Packed = plugin with { Manifest = manifest ?? throw Failure($"cannot pack {plugin.Folder}: {string.Join("; ", problems)}") };
         return file;
+    }
+
+    /// <returns>The path of the manifest that goes into the package.</returns>
+    private string AddRecords(string manifest, bool isNewBuild)
+    {
+        // An inferred level is not recorded, so that the package keeps the level of the code that it replaces.
+        var hasLevel = plugin.Manifest?.Level is not null || plugin.IsPartOfCeph;
+        var assembly = plugin.Manifest is { Language: PluginLanguage.DotNet } dotNet ? dotNet.Assembly : null;
+        var sdk = assembly is not null && _files.Sources.TryGetValue(InPackage(assembly), out var file) ? NeededSdk.Of(file) : null;
+        if (!hasLevel && sdk is null)
+        {
+            return manifest;
+        }
+
+        var packed = Path.Combine(Scratch, "packed.json");
+        (string, string)? level = hasLevel ? plugin.Level.PackedField(plugin.Language, isNewBuild) : null;
+        PackedManifest.Write(manifest, level, plugin.Level.MustEndManifest, sdk, packed);
+        return packed;
+
+        // An entry can be spelled like ./hello.dll.
+        string InPackage(string path) => Path.GetRelativePath(plugin.Folder, In(path));
     }
 
     private IgnoreFile ReadIgnoreFile()

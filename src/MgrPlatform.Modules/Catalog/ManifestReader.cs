@@ -80,7 +80,12 @@ public static partial class ManifestReader
                 root, "",
                 ["$schema", "name", "version", "description", "language", "command", "entry", "interpreter",
                     "isolation", "engine", "standby", "requires", "capabilities", "sandbox", "limits", "pages", "compatibility", "level",
-                    "store_version", "keep_ports"]);
+                    "store_version", "keep_ports", NeededSdk.Field]);
+            if (NeededSdk.FindProblem(root) is { } sdkProblem)
+            {
+                _problems.Insert(0, sdkProblem); // Unknown fields are probably those of the newer version.
+            }
+
             var name = Text(root, "name", required: true) ?? "";
             if (name.Length > 0 && !NamePattern().IsMatch(name))
             {

@@ -36,9 +36,10 @@ public sealed record ModuleLevel(string Name, string Reason, bool IsAssumed)
 
     /// <param name="assembly">The path of a .NET module's assembly, which need not exist.</param>
     /// <param name="kept">The level of the code that this code replaces.</param>
-    public static ModuleLevel Of(PluginManifest? manifest, string? assembly = null, string? kept = null)
+    /// <param name="ofSdkCopy">See <see cref="Plugin.SdkCopyLevel"/>.</param>
+    public static ModuleLevel Of(PluginManifest? manifest, string? assembly = null, string? kept = null, string? ofSdkCopy = null)
     {
-        var choice = LevelChoice.Of(manifest?.Level, manifest?.Requires.Mgrp?.ToString(), assembly, kept);
+        var choice = LevelChoice.Of(manifest?.Level, manifest?.Requires.Mgrp?.ToString(), assembly, kept, ofSdkCopy);
 
         // 'pack' of mgrp 0.8.0 also recorded a level that it had only assumed.
         var isDoubtful = manifest is { Language: PluginLanguage.DotNet, Level: LevelChoice.First, HasLevelField: false };
@@ -50,8 +51,8 @@ public sealed record ModuleLevel(string Name, string Reason, bool IsAssumed)
         };
     }
 
-    internal static ModuleLevel In(string folder, PluginManifest manifest, string? kept = null) =>
-        Of(manifest, manifest.Language == PluginLanguage.DotNet ? Path.Combine(folder, manifest.Assembly) : null, kept);
+    internal static ModuleLevel In(string folder, PluginManifest manifest, string? kept = null, string? ofSdkCopy = null) =>
+        Of(manifest, manifest.Language == PluginLanguage.DotNet ? Path.Combine(folder, manifest.Assembly) : null, kept, ofSdkCopy);
 
     /// <param name="rule">A constant of <see cref="LevelRule"/>.</param>
     public bool Has(string rule) => Rules.Contains(rule);

@@ -138,7 +138,12 @@ public static class PluginCatalog
         }
 
         var level = ModuleLevel.In(folder, manifest);
-        stamp += level.Has(LevelRule.LinkedDataReloads) ? linkedData : 0;
-        return new Plugin(name, folder, manifest, null, stamp) { ServesStandby = manifest.ServesStandby, Level = level };
+        var plugin = new Plugin(name, folder, manifest, null, stamp)
+        {
+            ServesStandby = manifest.ServesStandby,
+            Level = level,
+            UnwatchedData = linkedData,
+        };
+        return level.Has(LevelRule.LinkedDataReloads) ? plugin.WithLinkedData() : plugin;
     }
 }

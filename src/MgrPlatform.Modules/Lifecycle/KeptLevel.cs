@@ -25,7 +25,8 @@ internal sealed record KeptLevel(int Format, string Level)
     {
         var sha256 = Installation.ChecksumOf(found.Folder);
         var package = PackageRecords.Installations.Find(store, found.Name).Value?.Packages.FirstOrDefault(each => each.Sha256 == sha256);
-        return found.Keeping(found.KeptLevel ?? (package is null ? Find(found.Name, loaded, store) : package.Level));
+        var kept = found.KeptLevel ?? (package is null ? Find(found.Name, loaded, store) : package.Level);
+        return found.Keeping(kept, kept is null && package is null ? FindSdkCopyLevel(found, store) : null);
     }
 
     /// <returns>The record that must be written, or null.</returns>
@@ -40,5 +41,28 @@ internal sealed record KeptLevel(int Format, string Level)
         var stored = Records.Find(store, agent.Name);
         var isDefault = !stored.Exists && level == LevelChoice.First && manifest.Language != PluginLanguage.DotNet;
         return isDefault || stored.IsNewer || stored.Value?.Level == level ? null : new KeptLevel(CurrentFormat, level);
+    }
+
+    /// <summary>
+    /// mgrp 0.8.0 took a directory's level from the SDK in its <c>.sdk</c>, and recorded only the form of its stored values. Later releases
+    /// also record a kept level, so a form without one shows that 0.8.0 was the last to run the module.
+    /// </summary>
+    private static string? FindSdkCopyLevel(Plugin found, KeySnapshot store)
+    {
+        if (found.Manifest is not { Language: PluginLanguage.DotNet, Level: null }
+            || Records.Find(store, found.Name).Exists
+            || LevelRecord.Records.Find(store, found.Name).Value is not { } form)
+        {
+            return null;
+        }
+
+        var copy = AssemblyFacts.Read(Path.Combine(found.Folder, ".sdk/testing/MgrPlatform.PluginSdk.Testing.dll"))?.Sdk;
+        var last = Version.Parse(LevelChoice.LastWithoutField);
+        if (form.StoredJson == LevelRecord.Plain)
+        {
+            return copy is not null && copy < last ? LevelChoice.First : null;
+        }
+
+        return copy == last ? LevelChoice.LastWithoutField : null;
     }
 }

@@ -12,8 +12,8 @@ internal sealed record LevelRecord(int Format, string StoredJson)
     public const string Remedy = "restore the key, or remove it if the module's level has never changed";
 
     public const int CurrentFormat = 1;
+    public const string Plain = "plain";
 
-    private const string Plain = "plain";
     private const string Attributes = "attributes";
 
     public static readonly RecordSet<LevelRecord> Records = new("mgr/.levels/", CurrentFormat, ManifestJson.Default.LevelRecord)

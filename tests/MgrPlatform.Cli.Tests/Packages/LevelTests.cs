@@ -1,6 +1,8 @@
+using System.Text.Json.Nodes;
 using MgrPlatform.Cli.Packages;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Cli.Tests.Packages;
 
@@ -10,6 +12,9 @@ public sealed class LevelTests : IDisposable
     private const string Module = "from mgr_module import MgrModule, Option\nclass Module(MgrModule):\n    pass\n";
 
     private readonly PluginFolder _plugin = new("python");
+
+    public LevelTests() =>
+        _plugin.Write("plugin.json", $$"""{"name": "hello", "version": "1.0.0", "language": "python" {{TestManifest.NoLevel}} }""");
 
     public void Dispose() => _plugin.Dispose();
 
@@ -47,6 +52,22 @@ public sealed class LevelTests : IDisposable
 
         var level = ModuleLevel.Of(ManifestReader.ReadFile(found["plugin.json"]).Manifest);
         Assert.Equal(("0.7", isDeferred), (level.Name, level.Has(LevelRule.DeferredWrites)));
+    }
+
+    [Theory]
+    [InlineData(TestManifest.NoLevel, null)]
+    [InlineData(""" "level": "0.8", "sdk_version": "0.9.0" """, "0.8")]
+    public async Task A_dotnet_package_records_the_SDK_of_its_assembly(string fields, string? level)
+    {
+        _plugin.Write("plugin.json", $$"""{"name": "hello", "language": "dotnet", "entry": "./any.dll", {{fields}} }""");
+        File.Copy(typeof(ModuleLevel).Assembly.Location, $"{_plugin.Path}/any.dll"); // It refers to the SDK, as a module does.
+        using var files = new PluginFiles(PluginCatalog.Read(_plugin.Path));
+
+        var found = await files.CollectAsync("python3", TestContext.Current.CancellationToken);
+
+        var packed = JsonNode.Parse(File.ReadAllText(found["plugin.json"]))!;
+        Assert.Equal((PluginRequirements.ProductVersion, level), ((string?)packed["sdk_version"], (string?)packed["level"]));
+        Assert.Empty(ManifestReader.ReadFile(found["plugin.json"]).Problems);
     }
 
     [Fact]
@@ -94,7 +115,9 @@ public sealed class LevelTests : IDisposable
     [Fact]
     public async Task Check_does_not_propose_the_level_that_a_module_has()
     {
-        _plugin.Write("plugin.json", """{"name": "hello", "language": "python", "requires": {"mgrp": ">=0.7"} }""");
+        _plugin.Write("plugin.json", $$"""
+            {"name": "hello", "language": "python", "requires": {"mgrp": ">=0.7"} {{TestManifest.NoLevel}} }
+            """);
         _plugin.Write("module.py", Module);
 
         var run = await ToolRun.RunMgrpAsync(_plugin.Parent, "module", "check", "hello");

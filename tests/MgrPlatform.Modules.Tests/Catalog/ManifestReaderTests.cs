@@ -97,7 +97,7 @@ public sealed class ManifestReaderTests
         "\"lenguage\": \"x\"",
         "lenguage: unknown field; valid fields are name, version, description, language, command, entry, "
         + "interpreter, isolation, engine, standby, requires, capabilities, sandbox, limits, pages, compatibility, level, "
-        + "store_version, keep_ports")]
+        + "store_version, keep_ports, sdk_version")]
     public void Each_error_names_its_field(string field, string problem)
     {
         var json = JsonNode.Parse("""{"name": "a", "language": "python"}""")!.AsObject();

@@ -2,6 +2,9 @@ using System.Reflection.Metadata;
 using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Storage;
+using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Catalog;
 
@@ -21,6 +24,7 @@ public sealed class ModuleLevelTests : IDisposable
     [InlineData(""" "$schema": 7, "requires": {"mgrp": ">=0.3, <0.9, !=0.7"} """, "0.6", true)]
     [InlineData(""" "requires": {"mgrp": "<2, >0.6"} """, "0.7", false)]
     [InlineData(""" "requires": {"mgrp": ">=0.12"} """, "0.7", false)]
+    [InlineData(""" "requires": {"mgrp": ">=0.1, <0.10"} """, "0.6", true)]
     public void The_manifest_gives_the_level(string fields, string expected, bool isAssumed)
     {
         var level = Read(fields).Level;
@@ -41,6 +45,8 @@ public sealed class ModuleLevelTests : IDisposable
     [InlineData("null", ", with the quotes")]
     [InlineData("\"0.7.0\"", "$")]
     [InlineData("\"latest\"", "$")]
+    [InlineData("\"0.1\"", "$")]
+    [InlineData("\"0.10\"", "; either \"0.10\" needs a newer mgrp, or that release added no level")]
     [InlineData("\"99.0\"", "; either \"99.0\" needs a newer mgrp")]
     public void An_unknown_level_is_refused(string json, string hint) =>
         Assert.Matches($"level: must be one of the strings [0-9., \"]+{hint}", Read($"\"level\": {json}").Problem);
@@ -50,6 +56,7 @@ public sealed class ModuleLevelTests : IDisposable
     [InlineData("0.6", "0.6", false, Converter)]
     [InlineData("0.7", "0.7", false, Converter, "System.Text.Json.JsonSerializer")]
     [InlineData("0.8", "0.6", false)]
+    [InlineData("0.10", "0.6", false)]
     [InlineData("0.8", "0.6", true, "System.DateOnly")]
     [InlineData("0.8", "0.7", true, Converter)]
     [InlineData("0.8", "0.6", true, Converter, "System.Text.Json.JsonSerializer")]
@@ -127,6 +134,73 @@ public sealed class ModuleLevelTests : IDisposable
         Assert.Equal(level == "0.6", LevelAdvice.FindUnwatchedData(PluginCatalog.Read(folder)).Length > 0);
     }
 
+    [Theory]
+    [InlineData("0.6", false)]
+    [InlineData("0.7", false)] // The build of the source can have inferred it, and mgrp 0.9.0 did not reload such a module.
+    [InlineData("0.8", true)]
+    public void A_kept_level_decides_whether_linked_data_reloads_a_dotnet_module(string kept, bool reloads)
+    {
+        var folder = Read("").Folder;
+        _folder.Write("spool/first", "");
+        Directory.CreateSymbolicLink(_folder.At("a/spool"), _folder.At("spool"));
+        var before = PluginCatalog.Read(folder).Keeping(kept);
+
+        _folder.Write("spool/second", "x");
+
+        Assert.Equal(reloads, before.Stamp != PluginCatalog.Read(folder).Keeping(kept).Stamp);
+        Assert.Equal(reloads, LevelAdvice.FindUnwatchedData(before).Length == 0);
+    }
+
+    [Theory]
+    [InlineData("0.6", "plain", null, "0.6", Converter)]
+    [InlineData("0.7", "attributes", null, "0.7", "System.DateOnly")]
+    [InlineData("0.6", null, null, "0.7", Converter)] // It has never run in this cluster.
+    [InlineData("0.7", null, null, "0.6", "System.DateOnly")]
+    [InlineData("0.8", "plain", null, "0.7", Converter)] // It got its attributes after its first run.
+    [InlineData("0.6", "attributes", null, "0.6")]
+    [InlineData("0.6", "plain", "0.7", "0.7", Converter)] // mgrp 0.9.0 has run it since.
+    public void The_SDK_copy_selects_the_level_only_if_mgrp_0_8_ran_the_module_with_it(
+        string copy, string? form, string? kept, string expected, params string[] types)
+    {
+        File.WriteAllBytes(_folder.Write("a/a.dll", ""), BuildAssembly("0.10", types));
+        File.WriteAllBytes(_folder.Write("a/.sdk/testing/MgrPlatform.PluginSdk.Testing.dll", ""), BuildAssembly(copy, []));
+        Dictionary<string, string> keys = [];
+        if (form is not null)
+        {
+            keys["mgr/.levels/a"] = $$"""{"format":1,"stored_json":"{{form}}"}""";
+        }
+
+        if (kept is not null)
+        {
+            keys["mgr/.kept-levels/a"] = $$"""{"format":1,"level":"{{kept}}"}""";
+        }
+
+        Assert.Equal(expected, KeptLevel.Apply(Read(""), loaded: null, KeySnapshot.Of(keys)).Level.Name);
+    }
+
+    [Theory]
+    [InlineData("0.9", null)]
+    [InlineData("0.10", "0.10.0")]
+    public void A_package_records_the_SDK_unless_managers_with_that_SDK_would_refuse_the_field(string sdk, string? expected)
+    {
+        var path = _folder.Write("a/a.dll", "");
+        File.WriteAllBytes(path, BuildAssembly(sdk, []));
+
+        Assert.Equal(expected, NeededSdk.Of(path));
+    }
+
+    [Fact]
+    public void A_module_for_a_later_SDK_is_refused()
+    {
+        var own = Version.Parse(PluginRequirements.ProductVersion);
+        var later = new Version(own.Major, own.Minor, own.Build + 1);
+
+        Assert.Null(Read(""" "sdk_version": "0.9.0" """).Problem);
+        Assert.Null(Read($""" "sdk_version": "{own}" """).Problem);
+        Assert.Contains($"SDK of mgrp {later}, but this is mgrp {own}", Read($""" "sdk_version": "{later}" """).Problem);
+        Assert.Contains("sdk_version: must be a version", Read(""" "sdk_version": 0.10 """).Problem);
+    }
+
     /// <summary>An assembly that only refers to a version of the SDK and to some types.</summary>
     private static byte[] BuildAssembly(string sdk, string[] types)
     {
@@ -147,7 +221,7 @@ public sealed class ModuleLevelTests : IDisposable
 
     private Plugin Read(string fields)
     {
-        _folder.Write("a/plugin.json", $$"""{"name": "a", "language": "dotnet", {{fields}} }""");
+        _folder.Write("a/plugin.json", $$"""{"name": "a", "language": "dotnet", {{fields}} {{TestManifest.NoLevel}} }""");
         return PluginCatalog.Read(_folder.At("a"));
     }
 }

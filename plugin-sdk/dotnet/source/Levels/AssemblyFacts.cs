@@ -14,9 +14,9 @@ internal sealed class AssemblyFacts
     private AssemblyFacts(MetadataReader reader)
     {
         HashSet<string> types = [.. reader.TypeReferences.Select(type => NameOf(reader, type))];
-        Sdk = reader.AssemblyReferences.Select(reader.GetAssemblyReference)
+        SdkRelease = reader.AssemblyReferences.Select(reader.GetAssemblyReference)
             .Where(reference => reader.StringComparer.Equals(reference.Name, "MgrPlatform.PluginSdk"))
-            .Select(static reference => new Version(reference.Version.Major, reference.Version.Minor))
+            .Select(static reference => new Version(reference.Version.Major, reference.Version.Minor, reference.Version.Build))
             .FirstOrDefault();
         UsesInjection = reader.TypeDefinitions.Select(reader.GetTypeDefinition).Any(type => IsInjectedModule(reader, type));
 
@@ -32,8 +32,11 @@ internal sealed class AssemblyFacts
         JsonUses = types.Contains("System.DateOnly") ? [.. json, "DateOnly"] : json;
     }
 
-    /// <summary>The major and minor version of the SDK that it was built with.</summary>
-    public Version? Sdk { get; }
+    /// <summary>The three numbers of the SDK that it was built with. .NET does not load it with an earlier SDK.</summary>
+    public Version? SdkRelease { get; }
+
+    /// <summary>The major and minor version of <see cref="SdkRelease"/>.</summary>
+    public Version? Sdk => SdkRelease is { } release ? new Version(release.Major, release.Minor) : null;
 
     /// <summary>Its module has no parameterless constructor, which mgrp 0.6 required.</summary>
     public bool UsesInjection { get; }

@@ -21,7 +21,8 @@ internal sealed partial record LevelChoice(string Name, string Reason, bool IsAs
     /// <param name="required">The manifest's <c>requires.mgrp</c>.</param>
     /// <param name="assembly">The path of a .NET module's assembly.</param>
     /// <param name="kept">The level of the code that this code replaces. It outranks whatever an edit of the code can change.</param>
-    public static LevelChoice Of(string? declared, string? required, string? assembly, string? kept = null)
+    /// <param name="ofSdkCopy">The level that mgrp 0.8.0 took from the plugin's <c>.sdk</c> directory in this cluster.</param>
+    public static LevelChoice Of(string? declared, string? required, string? assembly, string? kept = null, string? ofSdkCopy = null)
     {
         if (declared is not null)
         {
@@ -45,6 +46,7 @@ internal sealed partial record LevelChoice(string Name, string Reason, bool IsAs
         LevelChoice inferred = facts switch
         {
             { UsesInjection: true } => new(LastWithoutField, "uses dependency injection"),
+            _ when ofSdkCopy is not null => new(ofSdkCopy, "mgrp 0.8.0 took it from .sdk", IsAssumed: true),
             { LeavesAttributesToSdk: true } => new(LastWithoutField, "has attributes that it does not apply itself", IsAssumed: true),
             _ => new(First, "the default", IsAssumed: true),
         };

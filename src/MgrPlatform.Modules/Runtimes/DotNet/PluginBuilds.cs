@@ -27,7 +27,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
 
         // A package's files never change.
         var assembly = isPackage ? Path.Combine(plugin.Folder, AssemblyOf(plugin)) : await CopyAsync(start, onCompiling, cancellationToken);
-        start.Level = ModuleLevel.Of(plugin.Manifest, assembly, plugin.KeptLevel);
+        start.Level = ModuleLevel.Of(plugin.Manifest, assembly, plugin.KeptLevel, plugin.SdkCopyLevel);
         start.LevelUses.AddRange(LevelAdvice.FindInAssembly(assembly));
         start.Add(AssemblyReview.Of(assembly, start.Level, plugin.Manifest));
         if (FrameworkUpgrades.FindConflict(plugin, assembly) is { } conflict)
