@@ -75,7 +75,7 @@ public sealed class ConventionTests
 
         var headers = (await host.RequestAsync("POST", "/orders", """{"lines": []}""")).Headers;
 
-        Assert.Equal(("orders/1", "application/json; charset=utf-8"), (headers["location"], headers["content-type"]));
+        Assert.Equal(("/orders/1", "application/json; charset=utf-8"), (headers["location"], headers["content-type"]));
     }
 
     [Theory]
@@ -175,7 +175,7 @@ public sealed class ConventionTests
         {
             logger.LogDebug("Below the log level");
             logger.LogInformation("Ordered");
-            return Results.Created("orders/1", request.ReadJson<Order>());
+            return Results.Created("/orders/1", request.ReadJson<Order>());
         }
     }
 

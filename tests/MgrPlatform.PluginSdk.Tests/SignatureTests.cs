@@ -9,9 +9,9 @@ namespace MgrPlatform.PluginSdk.Tests;
 public sealed class SignatureTests
 {
     [Fact]
-    public async Task A_module_with_misleading_signatures_loads_and_each_is_named()
+    public async Task At_level_0_7_a_module_with_misleading_signatures_loads_and_each_is_named()
     {
-        await using var host = await TestHost.StartAsync<Wrong>();
+        await using var host = await Loading.AtLevelAsync<Wrong>("0.7");
 
         Assert.Equal(
             [

@@ -286,7 +286,8 @@ public sealed class ConformanceModule : MgrModule
         await Host.SendCommandAsync(CephTarget.Mon, new JsonObject { ["prefix"] = "undo", ["key"] = job.Key }, cancellationToken);
 
     [ModuleRoute("GET", "/things/{id}", Description = "Describe a thing")]
-    public object GetThing(string id, string q, RouteRequest request) => new { id, q, Trace = request.Headers["X-Trace"], request.Caller };
+    public object GetThing(string id, RouteRequest request) =>
+        new { id, Q = request.Query["q"][0], Trace = request.Headers["X-Trace"], request.Caller };
 
     [ModuleRoute("POST", "/things")]
     public RouteResponse PostThing(RouteRequest request) =>

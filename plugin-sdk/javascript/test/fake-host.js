@@ -7,6 +7,8 @@ const os = require('node:os');
 const path = require('node:path');
 const readline = require('node:readline');
 
+const { LEVEL_OF_RULE } = require('../lib/testing/levels.js');
+
 const RUNNER = path.join(__dirname, '..', 'runner.mjs');
 const LIMIT_MS = 60_000;
 
@@ -67,7 +69,8 @@ class FakeHost {
     return this.request('initialize', {
       protocol: 1, module: 'probe', path: this.folder, entry: null, class: null, mgr_id: 'x', fsid: 'f',
       ceph_version: 'ceph version 16.2.15', release: 'pacific', options: { log_level: 'debug' }, store: {}, documents: 'shared',
-      limits: { message_bytes: 16777216, reply_bytes: 16777216, concurrency: 8 }, data_dir: this.folder, ...params,
+      limits: { message_bytes: 16777216, reply_bytes: 16777216, concurrency: 8 }, data_dir: this.folder,
+      rules: Object.keys(LEVEL_OF_RULE), ...params,
     });
   }
 

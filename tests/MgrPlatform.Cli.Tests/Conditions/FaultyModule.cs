@@ -1,5 +1,6 @@
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Cli.Tests.Conditions;
 
@@ -99,5 +100,5 @@ internal sealed class FaultyModule(ModuleHosts hosts, string host, string name)
          "capabilities": {"store": ["*"]}, "limits": {"start_timeout_s": 300}}
         """);
 
-    private void Write(string file, string text) => File.WriteAllText(Path.Combine(Folder, file), text);
+    private void Write(string file, string text) => File.WriteAllText(Path.Combine(Folder, file), TestManifest.Complete(file, text));
 }

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using MgrPlatform.Cli.Packages;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Cli.Tests.Packages;
 
@@ -16,7 +17,8 @@ public sealed class PluginFilesTests : IDisposable
 
     public PluginFilesTests()
     {
-        Write("plugin.json", """{"name": "hello", "version": "1.0.0", "language": "python", "level": "0.7"}"""u8.ToArray());
+        var manifest = TestManifest.WithLevel("""{"name": "hello", "version": "1.0.0", "language": "python"}""");
+        Write("plugin.json", Encoding.UTF8.GetBytes(manifest));
         Write("module.py", []);
     }
 

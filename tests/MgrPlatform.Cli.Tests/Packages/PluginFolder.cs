@@ -1,5 +1,6 @@
 using MgrPlatform.Cli.Packages;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Cli.Tests.Packages;
 
@@ -19,7 +20,7 @@ internal sealed class PluginFolder : IDisposable
 
     public string Path => $"{Parent}/hello";
 
-    public void Write(string file, string text = "") => File.WriteAllText(Prepare(file), text);
+    public void Write(string file, string text = "") => File.WriteAllText(Prepare(file), TestManifest.Complete(file, text));
 
     public void Link(string link, string target) => File.CreateSymbolicLink(Prepare(link), target);
 

@@ -1,4 +1,5 @@
 using MgrPlatform.Cli.Scaffold;
+using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Cli.Tests.Plugins;
 
@@ -52,10 +53,7 @@ public sealed class CheckCommandTests
     [Fact]
     public async Task An_unknown_document_in_the_manifest_is_reported()
     {
-        await File.WriteAllTextAsync(
-            Path.Combine(_folder, "plugin.json"),
-            """{"name": "hello", "language": "python", "capabilities": {"documents": ["osdmap"]}}""",
-            TestContext.Current.CancellationToken);
+        WriteManifest("""{"name": "hello", "language": "python", "capabilities": {"documents": ["osdmap"]}}""");
 
         var run = await CheckAsync();
 
@@ -166,10 +164,7 @@ public sealed class CheckCommandTests
     [Fact]
     public async Task Every_problem_of_a_manifest_is_a_line_of_its_own()
     {
-        await File.WriteAllTextAsync(
-            Path.Combine(_folder, "plugin.json"),
-            """{"name": "hello", "language": "perl", "colour": 1}""",
-            TestContext.Current.CancellationToken);
+        WriteManifest("""{"name": "hello", "language": "perl", "colour": 1}""");
 
         var run = await CheckAsync();
 
@@ -194,10 +189,8 @@ public sealed class CheckCommandTests
     [Trait("matrix", "full")]
     public async Task Host_calls_during_module_startup_are_handled()
     {
-        await File.WriteAllTextAsync(
-            Path.Combine(_folder, "plugin.json"),
-            """{"name": "hello", "language": "python", "capabilities": {"documents": ["*"], "commands": ["*"], "store": ["*"]}}""",
-            TestContext.Current.CancellationToken);
+        WriteManifest(
+            """{"name": "hello", "language": "python", "capabilities": {"documents": ["*"], "commands": ["*"], "store": ["*"]}}""");
         await File.WriteAllTextAsync(
             Path.Combine(_folder, "module.py"),
             """
@@ -230,10 +223,7 @@ public sealed class CheckCommandTests
     {
         Directory.Delete(_folder, recursive: true);
         PluginScaffold.Write(_folder, "javascript", SdkDirectory.Of("javascript"));
-        await File.WriteAllTextAsync(
-            Path.Combine(_folder, "plugin.json"),
-            """{"name": "hello", "language": "javascript", "isolation": "host", "capabilities": {"documents": ["osd_map"]}}""",
-            TestContext.Current.CancellationToken);
+        WriteManifest("""{"name": "hello", "language": "javascript", "isolation": "host", "capabilities": {"documents": ["osd_map"]}}""");
 
         var run = await CheckAsync();
 
@@ -260,4 +250,6 @@ public sealed class CheckCommandTests
 
     private Task<ToolRun> CheckAsync() =>
         ToolRun.RunMgrpAsync(_folder, "module", "check", _folder);
+
+    private void WriteManifest(string text) => File.WriteAllText(Path.Combine(_folder, "plugin.json"), TestManifest.WithLevel(text));
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using MgrPlatform.Cli.Scaffold;
+using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Cli.Tests.Plugins;
 
@@ -23,7 +24,7 @@ public sealed class HandlerTrialTests
         pager.Start();
         var manifest = $$"""
             {"name": "probe", "language": "python", "capabilities": {"commands": ["osd"], "documents": ["placement"]}, {{sandbox}}
-             "level": "0.7", "pages": [{"title": "Ratio", "sections": [{"command": "ratio", "args": {"by": 0} }]}]}
+             "pages": [{"title": "Ratio", "sections": [{"command": "ratio", "args": {"by": 0} }]}]}
             """;
         var code = $$"""
             import socket
@@ -60,7 +61,7 @@ public sealed class HandlerTrialTests
                 def wipe(self):
                     raise AssertionError()
             """;
-        await File.WriteAllTextAsync(Path.Combine(folder, "plugin.json"), manifest, TestContext.Current.CancellationToken);
+        File.WriteAllText(Path.Combine(folder, "plugin.json"), TestManifest.WithLevel(manifest));
         await File.WriteAllTextAsync(Path.Combine(folder, "module.py"), code, TestContext.Current.CancellationToken);
 
         var run = await ToolRun.RunMgrpAsync(folder, "module", "check", folder);

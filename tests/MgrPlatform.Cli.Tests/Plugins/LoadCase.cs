@@ -1,3 +1,5 @@
+using MgrPlatform.Modules.Catalog;
+
 namespace MgrPlatform.Cli.Tests.Plugins;
 
 /// <summary>A plugin, and the verdict that it must get. In its files, NAME stands for the module's name.</summary>
@@ -52,8 +54,8 @@ internal sealed record LoadCase(string Name, LoadCase.Outcome Verdict, string Me
         new("contradiction", Outcome.HasErrors, "the default 'abc'") { Members = BadDefault },
         new("misspelled", Outcome.HasErrors, "did you mean 'secret'") { Members = "MODULE_OPTIONS = [{'name': 'a', 'secrets': True}]" },
         new("document", Outcome.HasErrors, "unknown document 'osdmap'") { Fields = """, "capabilities": {"documents": ["osdmap"]}""" },
-        new("bare", Outcome.HasErrors, "lost is not a command") { Members = Bare, Level = "0.8" },
-        new("released", Outcome.Runs, "lost is not a command") { Members = Bare },
+        new("bare", Outcome.HasErrors, "lost is not a command") { Members = Bare },
+        new("released", Outcome.Runs, "lost is not a command") { Members = Bare, Level = "0.7" },
         new("unable", Outcome.CannotRunHere, "no tape robot") { Members = Unable },
         new("forced", Outcome.CannotRunHere, "no tape robot") { Fields = null, Members = Unable },
         new("syntax", Outcome.DoesNotLoad, "SyntaxError") { Members = "def broken(:" },
@@ -68,7 +70,7 @@ internal sealed record LoadCase(string Name, LoadCase.Outcome Verdict, string Me
 
     private string Folder { get; init; } = Name;
 
-    private string Level { get; init; } = "0.7";
+    private string Level { get; init; } = ModuleLevel.Newest;
 
     /// <summary>The end of the manifest; null for a ceph-mgr module.</summary>
     private string? Fields { get; init; } = "";

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Cli.Scaffold;
 using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Cli.Tests.Plugins;
 
@@ -40,9 +41,7 @@ public sealed class TestClusterTests
         var outside = Path.Combine(Path.GetDirectoryName(_folder)!, "outside");
         File.WriteAllText(outside, "");
         File.WriteAllText(Path.Combine(_folder, "module.py"), Code.Replace("OUTSIDE", outside, StringComparison.Ordinal));
-        File.WriteAllText(
-            Path.Combine(_folder, "plugin.json"),
-            """{"name": "probe", "language": "python", "capabilities": {"store": ["*"], "health": true}, "sandbox": {}}""");
+        WriteManifest("""{"name": "probe", "language": "python", "capabilities": {"store": ["*"], "health": true}, "sandbox": {}}""");
     }
 
     [Fact]
@@ -63,9 +62,7 @@ public sealed class TestClusterTests
     {
         const string Step = "\n    def migrate_store(self, old): self.set_store('new', self.get_store('old'))";
         File.AppendAllText(Path.Combine(_folder, "module.py"), Step);
-        File.WriteAllText(
-            Path.Combine(_folder, "plugin.json"),
-            """{"name": "probe", "language": "python", "store_version": 2, "capabilities": {"store": ["*"]}}""");
+        WriteManifest("""{"name": "probe", "language": "python", "store_version": 2, "capabilities": {"store": ["*"]}}""");
         await using var cluster = await Cluster.StartAsync(_folder);
 
         await cluster.CephAsync("config-key set mgr/probe/old value");
@@ -218,4 +215,6 @@ public sealed class TestClusterTests
 
     private static async Task FailsAsync(Task call, string message) =>
         Assert.Contains(message, (await Assert.ThrowsAsync<ClusterException>(() => call)).Message, StringComparison.Ordinal);
+
+    private void WriteManifest(string text) => File.WriteAllText(Path.Combine(_folder, "plugin.json"), TestManifest.WithLevel(text));
 }

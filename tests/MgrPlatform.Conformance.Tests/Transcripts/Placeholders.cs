@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Conformance.Tests.Transcripts;
 
-/// <summary>Puts the values of one run into a host message: <c>$env</c>, <c>$captured</c>, <c>$repeat</c>, <c>$file</c>.</summary>
+/// <summary>Puts the values of one run into a host message, in place of forms such as <c>$env</c>.</summary>
 internal sealed class Placeholders(
     IReadOnlyDictionary<string, JsonNode?> environment, Func<IReadOnlyDictionary<string, JsonNode?>> captured, string folder)
 {
@@ -25,6 +25,7 @@ internal sealed class Placeholders(
         "$env" => environment[argument.GetValue<string>()]?.DeepClone(),
         "$captured" => captured()[argument.GetValue<string>()]?.DeepClone(),
         "$repeat" => Repeat(argument),
+        "$rules" => Levels.RulesOf(argument.GetValue<string>()),
         "$file" => JsonValue.Create(WriteFile(argument.GetValue<string>())),
         _ => throw new FormatException($"a host message has no form \"{form}\""),
     };

@@ -20,7 +20,7 @@ public sealed class TargetDescriptionTests : IAsyncLifetime
     private const string Evict = "client evict name=filters,type=CephString,n=N";
 
     private const string Manifest = """
-        {"name": "relay", "version": "1.0.0", "language": "python", "level": "0.7",
+        {"name": "relay", "version": "1.0.0", "language": "python",
          "capabilities": {"commands": ["osd pool set", "client evict"], "documents": ["mon_status"]}}
         """;
 

@@ -6,6 +6,7 @@ using MgrPlatform.Interop.Tests.Clusters;
 using MgrPlatform.Interop.Tests.Monitors;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
+using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Interop.Tests.Manager;
 
@@ -41,7 +42,8 @@ public sealed class UnequalManagersTests
         var plugins = Directory.CreateDirectory(Path.Combine(cluster.Folder, "with"));
         var folder = plugins.CreateSubdirectory("slowosds").FullName;
         await File.WriteAllTextAsync(Path.Combine(folder, "module.py"), Module, Token);
-        await File.WriteAllTextAsync(Path.Combine(folder, "plugin.json"), """{"name": "slowosds", "language": "python"}""", Token);
+        const string Manifest = """{"name": "slowosds", "language": "python"}""";
+        await File.WriteAllTextAsync(Path.Combine(folder, "plugin.json"), TestManifest.WithLevel(Manifest), Token);
         await cluster.AskAsync("mgr", "module", "enable", "slowosds", "--force");
         await cluster.AskAsync("config", "set", "mgr", "ms_bind_port_min", "26700");
         await cluster.AskAsync("config", "set", "mgr", "ms_bind_port_max", "26799");

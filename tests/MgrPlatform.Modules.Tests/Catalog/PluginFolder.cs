@@ -1,4 +1,5 @@
 using System.Text;
+using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Catalog;
 
@@ -13,7 +14,7 @@ internal sealed class PluginFolder : IDisposable
     {
         var path = System.IO.Path.Combine(Path, file);
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(path)!);
-        File.WriteAllText(path, text, new UTF8Encoding(false));
+        File.WriteAllText(path, TestManifest.Complete(file, text), new UTF8Encoding(false));
         return path;
     }
 

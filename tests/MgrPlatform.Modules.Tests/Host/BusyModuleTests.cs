@@ -182,7 +182,7 @@ public sealed class BusyModuleTests
             _ => ("index.mjs", JavaScript, $$""" "language": "javascript", "engine": "{{runtime}}" """),
         };
         var manifest = $$"""
-            {"name": "front", "level": "0.8", {{language}}, {{(isSandboxed ? """ "sandbox": {}, """ : "")}}
+            {"name": "front", {{language}}, {{(isSandboxed ? """ "sandbox": {}, """ : "")}}
              "capabilities": {"commands": ["pg dump", "config-key get"], "remote": ["worker.echo"]}, "limits": {"command_deadline_s": 120} }
             """;
         var test = await TestModuleHost.StartAsync(

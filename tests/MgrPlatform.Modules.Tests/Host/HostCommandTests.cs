@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Host;
@@ -33,8 +34,8 @@ public sealed class HostCommandTests
 
         Assert.Equal("running", (string?)json["state"]);
         Assert.Matches(@"(?m)^State: +running since ", summary);
-        Assert.Equal("0.6", (string?)json["level"]);
-        Assert.Matches(@"(?m)^Level: +0\.6 \(the default\)$", summary);
+        Assert.Equal(ModuleLevel.Newest, (string?)json["level"]);
+        Assert.Matches($@"(?m)^Level: +{ModuleLevel.Newest} \(set in plugin\.json\)$", summary);
         Assert.Matches(@"(?m)^  documents: +osd_map$", summary);
         Assert.Matches(@"(?m)^  greet js epoch +The epoch of the osd map$", summary);
     }

@@ -55,6 +55,7 @@ public sealed class LevelRecordTests
         await using var test = await TestModuleHost.StartAsync(static (plugins, backend) =>
         {
             TestModules.Copy("greeter_net", plugins);
+            TestModules.Place("greeter_net", plugins, "child", static manifest => manifest["level"] = "0.6");
             backend.Enable("greeter_net");
             backend.IsStoreDown = true;
         });

@@ -70,9 +70,9 @@ public sealed class SentCommandTests
     [InlineData("child")]
     [InlineData("shared")]
     [InlineData("host")]
-    public async Task A_dotnet_module_can_create_a_named_culture(string isolation)
+    public async Task Below_level_0_8_a_dotnet_module_can_create_a_named_culture(string isolation)
     {
-        await using var test = await StartAsync("asker_net", isolation);
+        await using var test = await StartAsync("asker_net", isolation, static manifest => manifest["level"] = "0.7");
 
         Assert.Equal("1.5", await OutputAsync(test, "asker culture"));
     }
@@ -87,7 +87,7 @@ public sealed class SentCommandTests
         return result.OutputText;
     }
 
-    private static async Task<TestModuleHost> StartAsync(string module, string? isolation)
+    private static async Task<TestModuleHost> StartAsync(string module, string? isolation, Action<JsonNode>? change = null)
     {
         var built = module == "asker_net" ? await BuiltGreeter.BuildAsync("asker_net", "v1") : null;
         var test = await TestModuleHost.StartAsync((plugins, backend) =>
@@ -103,7 +103,7 @@ public sealed class SentCommandTests
 
             if (isolation is not null)
             {
-                TestModules.Place(module, plugins, isolation);
+                TestModules.Place(module, plugins, isolation, change);
             }
 
             backend.Enable(module);

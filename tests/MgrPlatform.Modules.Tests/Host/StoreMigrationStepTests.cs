@@ -11,6 +11,7 @@ public sealed class StoreMigrationStepTests
     // Stored samples of format 1.
     private const string Unfinished = """{"format":1,"version":3,"migrating_from":2}""";
     private const string Finished = """{"format":1,"version":3,"migrating_from":null}""";
+    private const string Undoable = """{"format":1,"version":3,"migrating_from":null,"accepts_undo":true}""";
 
     private const string Python = """
         from mgr_module import CLIReadCommand, MgrModule
@@ -22,9 +23,8 @@ public sealed class StoreMigrationStepTests
             def __init__(self, *args):
                 super().__init__(*args)
                 self.seen = self.get_store('data', 'none')
-                self.set_store('data', self.seen)
             def migrate_store(self, from_version):
-                if self.get_store('data') is None:  # It must not see the constructor's default.
+                if self.get_store('data') is None:
                     self.set_store('data', 'from %d' % from_version)
             @CLIReadCommand('seen')
             def show(self): return 0, self.seen, ''
@@ -74,13 +74,24 @@ public sealed class StoreMigrationStepTests
         await using var test = await StartAsync(language, $"{field}, \"store_version\": 3", Unfinished);
 
         Assert.Equal("from 2", (await test.CallAsync("seen")).OutputText.Trim());
-        Assert.Equal((Finished, 0), (test.Backend.Store[Key], test.Module("keeper").Restarts));
+        Assert.Equal((Undoable, 0), (test.Backend.Store[Key], test.Module("keeper").Restarts));
+    }
+
+    [Fact]
+    public async Task Below_level_0_9_the_step_does_not_see_a_default_that_the_constructor_has_written()
+    {
+        const string Read = "self.seen = self.get_store('data', 'none')";
+        var python = Python.Replace(Read, $"{Read}; self.set_store('data', self.seen)", StringComparison.Ordinal);
+
+        await using var test = await StartAsync("python", """ "level": "0.8", "store_version": 3 """, Unfinished, python);
+
+        Assert.Equal("from 2", (await test.CallAsync("seen")).OutputText);
     }
 
     [Fact]
     public async Task Without_a_store_version_the_step_is_not_called()
     {
-        await using var test = await StartAsync("python", """ "level": "0.7" """, record: null);
+        await using var test = await StartAsync("python", fields: "", record: null);
 
         Assert.Equal("none", (await test.CallAsync("seen")).OutputText);
         Assert.False(test.Backend.Store.ContainsKey(Key));
@@ -107,17 +118,17 @@ public sealed class StoreMigrationStepTests
         test.WriteFile("keeper", "module.py", Python.Replace("def migrate_store", definition, StringComparison.Ordinal));
 
         await test.UntilAsync("keeper", status => status.LastError.Contains(error, StringComparison.Ordinal), "refused");
-        Assert.Equal(Unfinished, test.Backend.Store[Key]);
+        Assert.True(StoreVersionRecord.Records.Find(test.Backend.Store, "keeper").Value is { Version: 3, MigratingFrom: 2 });
     }
 
     private static TheoryDataRow<string, string> Full(string language, string field) =>
         new TheoryDataRow<string, string>(language, field).WithTrait("matrix", "full");
 
-    private static async Task<TestModuleHost> StartAsync(string language, string fields, string? record)
+    private static async Task<TestModuleHost> StartAsync(string language, string fields, string? record, string python = Python)
     {
         (string Name, string Text)[] files = language switch
         {
-            "python" => [("module.py", Python)],
+            "python" => [("module.py", python)],
             "javascript" => [("index.mjs", Script)],
             _ => [("Keeper.cs", CSharp), ("keeper.csproj", Project)],
         };

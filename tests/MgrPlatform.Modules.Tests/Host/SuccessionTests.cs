@@ -7,6 +7,7 @@ namespace MgrPlatform.Modules.Tests.Host;
 
 public sealed class SuccessionTests
 {
+    private const string FirstLevel = """ "level": "0.6", """;
     private const string Code = """
         import time
         from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule
@@ -99,22 +100,23 @@ public sealed class SuccessionTests
         Assert.Equal("saved+", (await test.CallAsync("append")).OutputText);
     }
 
-    [Fact]
-    public async Task A_module_is_not_loaded_again_for_its_own_writes()
+    [Theory]
+    [InlineData(FirstLevel, 2)]
+    [InlineData("", 3)] // The write ends one load, so that the old code is stopped first.
+    public async Task A_module_is_not_loaded_again_for_its_own_writes(string field, int runs)
     {
-        await using var test = await StartAsync(
-            Code.Replace("self.loaded = ", "self.set_store('at', str(time.time())); self.loaded = ", StringComparison.Ordinal));
+        await using var test = await StartAsync(WithConstructor("self.set_store('at', str(time.time()))"), field);
 
         await test.Host.ReloadAsync("notes", Token);
         await test.CallAsync("append");
 
-        Assert.Equal((ModuleState.Running, 2), (test.Module("notes").State, test.Module("notes").Runs));
+        Assert.Equal((ModuleState.Running, runs), (test.Module("notes").State, test.Module("notes").Runs));
     }
 
     [Fact]
     public async Task A_released_module_that_writes_and_then_fails_to_load_has_stored_the_write_and_keeps_its_old_code()
     {
-        await using var test = await StartAsync(Code);
+        await using var test = await StartAsync(Code, FirstLevel);
         const string Statements = "self.set_store('word', 'new'); self.set_module_option('word', 'new'); 1 / 0";
         test.WriteFile("notes", "module.py", WithConstructor(Statements));
 
@@ -140,7 +142,7 @@ public sealed class SuccessionTests
 
     [Theory]
     [InlineData(""" "level": "0.8" """)]
-    [InlineData(""" "store_version": 1 """)]
+    [InlineData(""" "level": "0.6", "store_version": 1 """)]
     public async Task A_constructor_for_0_8_writes_once_and_on_the_basis_of_what_the_old_code_has_saved(string field)
     {
         await using var test = await StartAsync(Code + "    def shutdown(self): self.set_store('total', '5')");
@@ -157,7 +159,7 @@ public sealed class SuccessionTests
 
     [Theory]
     [InlineData(""" "level": "0.8" """)]
-    [InlineData(""" "store_version": 1 """)]
+    [InlineData(""" "level": "0.6", "store_version": 1 """)]
     public async Task A_constructor_for_0_8_that_fails_after_its_writes_changes_nothing(string field)
     {
         await using var test = await StartAsync(Code);
@@ -189,7 +191,7 @@ public sealed class SuccessionTests
 
     [Theory]
     [InlineData(""" "level": "0.9" """)]
-    [InlineData(""" "store_version": 1 """)]
+    [InlineData(""" "level": "0.6", "store_version": 1 """)]
     public async Task A_constructors_command_is_sent_once_and_after_the_shutdown_of_the_old_code(string field)
     {
         await using var test = await StartAsync(Code + "    def shutdown(self): self.mon_command({'prefix': 'osd unset', 'key': 'noout'})");
@@ -220,7 +222,7 @@ public sealed class SuccessionTests
     [Fact]
     public async Task A_released_module_keeps_its_old_code_if_the_constructor_fails_after_a_command()
     {
-        await using var test = await StartAsync(Code);
+        await using var test = await StartAsync(Code, FirstLevel);
         test.WriteFile("notes", "module.py", WithConstructor("self.mon_command({'prefix': 'osd set', 'key': 'noout'}); 1 / 0"));
 
         Assert.Contains("ZeroDivisionError", await test.Host.ReloadAsync("notes", Token), StringComparison.Ordinal);
@@ -235,19 +237,19 @@ public sealed class SuccessionTests
     private static void WriteManifest(TestModuleHost test, string field) => test.WriteFile(
         "notes", "plugin.json", $$"""{"name": "notes", "language": "python", {{field}}, "capabilities": {"store": ["*"]} }""");
 
-    private static void Install(string plugins, MemoryBackend backend, string code)
+    private static void Install(string plugins, MemoryBackend backend, string code, string field = "")
     {
         TestModuleHost.WriteFile(plugins, "notes", "module.py", code);
-        TestModuleHost.WriteFile(plugins, "notes", "plugin.json", """
-            {"name": "notes", "language": "python", "standby": "warm",
-             "capabilities": {"store": ["*"], "commands": ["osd"], "remote": ["*"]}}
+        TestModuleHost.WriteFile(plugins, "notes", "plugin.json", $$"""
+            {"name": "notes", "language": "python", "standby": "warm", {{field}}
+             "capabilities": {"store": ["*"], "commands": ["osd"], "remote": ["*"]} }
             """);
         backend.Enable("notes");
     }
 
-    private static async Task<TestModuleHost> StartAsync(string code)
+    private static async Task<TestModuleHost> StartAsync(string code, string field = "")
     {
-        var test = await TestModuleHost.StartAsync((plugins, backend) => Install(plugins, backend, code));
+        var test = await TestModuleHost.StartAsync((plugins, backend) => Install(plugins, backend, code, field));
         await test.UntilRunningAsync("notes");
         return test;
     }

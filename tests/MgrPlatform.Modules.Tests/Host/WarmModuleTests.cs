@@ -85,7 +85,8 @@ public sealed class WarmModuleTests
         Assert.Contains("not allowed on a standby", reply, StringComparison.Ordinal);
         Assert.Equal(["mgr/eager/served"], Written());
 
-        IEnumerable<string> Written() => test.Backend.Store.Keys.Except(["mgr/.packages/managers/x", "mgr/.manifests/eager"]);
+        IEnumerable<string> Written() =>
+            test.Backend.Store.Keys.Except(["mgr/.packages/managers/x", "mgr/.manifests/eager", "mgr/.kept-levels/eager"]);
     }
 
     [Fact]

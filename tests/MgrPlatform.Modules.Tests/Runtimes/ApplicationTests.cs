@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Tests.Runtimes;
 [Trait("tier", "slow")]
 public sealed class ApplicationTests
 {
-    private const string Current = """ "level": "0.8", "sandbox": {} """;
+    private const string Current = """ "sandbox": {} """;
 
     private const string Code = """
         using System.Globalization;
@@ -90,7 +90,7 @@ public sealed class ApplicationTests
     [Theory]
     [Trait("matrix", "full")]
     [InlineData(Current, "Failed to load app-local ICU")]
-    [InlineData(""" "level": "0.8", "isolation": "shared" """, "need a separate process: InvariantGlobalization=false")]
+    [InlineData(""" "isolation": "shared" """, "need a separate process: InvariantGlobalization=false")]
     public async Task A_module_that_cannot_get_ICU_does_not_start(string fields, string reason)
     {
         await using var test = await StartAsync(fields, """

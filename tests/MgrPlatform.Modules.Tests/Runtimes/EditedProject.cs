@@ -73,7 +73,7 @@ internal sealed class EditedProject(string plugins)
 
     public void Create()
     {
-        Write("plugins/probe/plugin.json", """{"name":"probe","version":"1.0.0","language":"dotnet","level":"0.8","sandbox":{}}""");
+        Write("plugins/probe/plugin.json", """{"name":"probe","version":"1.0.0","language":"dotnet","sandbox":{}}""");
         Write("plugins/probe/Report.cs", Report);
         Write("plugins/probe/data/.hidden", "hidden");
         Write("plugins/probe/data/sample.log", "log");

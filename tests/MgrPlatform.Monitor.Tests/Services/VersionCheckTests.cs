@@ -15,7 +15,7 @@ public sealed class VersionCheckTests
         var leader = new LoneLeader(static monitor =>
         [
             new Daemons(monitor, "osd", [Metadata(Old), Metadata(New), Metadata(Old), Metadata("unknown")]),
-            new Daemons(monitor, "mon", [Metadata(New, mgrp: "0.4.0"), Metadata(New, mgrp: "0.3.0")]),
+            new Daemons(monitor, "mon", [Metadata(New, mgrp: "0.10.0"), Metadata(New, mgrp: "0.9.0")]),
         ]);
         var check = new VersionCheck(leader.Context);
 
@@ -23,7 +23,7 @@ public sealed class VersionCheckTests
         leader.Context.Elapsed += TimeSpan.FromDays(8);
 
         Assert.Equal(
-            ["2 running an older version, 16.2.9: osd.0 osd.2", "1 running an older version, 0.3.0: mon.1"], check.Find()!.Detail);
+            ["2 running an older version, 16.2.9: osd.0 osd.2", "1 running an older version, 0.9.0: mon.1"], check.Find()!.Detail);
     }
 
     [Theory]

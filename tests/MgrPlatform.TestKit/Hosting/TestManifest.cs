@@ -19,9 +19,9 @@ public static class TestManifest
             return manifest;
         }
 
-        var fields = manifest[..manifest.LastIndexOf('}')].TrimEnd();
-        var separator = fields[^1] is ',' or '{' ? "" : ",";
-        return $$"""{{fields}}{{separator}} "{{ModuleLevel.Field}}": "{{ModuleLevel.Newest}}"}""";
+        var start = manifest.IndexOf('{', StringComparison.Ordinal) + 1;
+        var separator = manifest[start..].TrimStart().StartsWith('}') ? "" : ", ";
+        return manifest.Insert(start, $"\"{ModuleLevel.Field}\": \"{ModuleLevel.Newest}\"{separator}");
     }
 
     /// <summary>The text to write to any file of a plugin.</summary>

@@ -25,9 +25,9 @@ public static class TestPackage
 
     public static void WriteFolder(string plugins, string version, string more = "", string fields = "")
     {
-        TestModuleHost.WriteFile(plugins, "hello", "plugin.json", TestManifest.WithLevel($$"""
+        TestModuleHost.WriteFile(plugins, "hello", "plugin.json", $$"""
             {"name": "hello", "version": "{{version}}", "description": "Greets", "language": "python"{{(fields is "" ? "" : ", ")}}{{fields}} }
-            """));
+            """);
         TestModuleHost.WriteFile(plugins, "hello", "module.py", $"""
             from mgr_module import CLIReadCommand, HandleCommandResult, MgrModule
             class Module(MgrModule):

@@ -22,6 +22,7 @@ ceph() { timeout 60 "$old" ceph -c "$work/.mgrp/ceph.conf" "$@"; }
 
 pack() {
   mkdir -p keeper
+  # It has no level, because mgrp 0.7 and earlier refuse that field.
   cat > keeper/plugin.json << EOF
 {"name": "keeper", "version": "$1", "language": "python", "capabilities": {"commands": ["osd pool create"]}}
 EOF

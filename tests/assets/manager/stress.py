@@ -53,7 +53,8 @@ class Stress:
         for name, members in MANIFESTS.items():
             plugin = self.folder / 'plugins' / name
             plugin.mkdir(parents=True)
-            (plugin / 'plugin.json').write_text(json.dumps({'name': name, 'version': '1.0.0', 'language': 'python', **members}))
+            manifest = {'name': name, 'version': '1.0.0', 'language': 'python', 'level': '0.9', **members}
+            (plugin / 'plugin.json').write_text(json.dumps(manifest))
             (plugin / 'module.py').write_text(MODULE.replace('NAME', name))
 
     def ceph(self, *arguments: str) -> str:

@@ -16,7 +16,10 @@ says 'fsstatus +python +running.*rest +dotnet +running.*webhook +javascript +run
 says counting mgrp ceph module search
 dev_down
 
-manifest() { mkdir -p "$1"; echo "{\"name\": \"$1\", \"version\": \"1.0.0\", \"language\": \"$2\"}" > "$1/plugin.json"; }
+manifest() {
+  mkdir -p "$1"
+  echo "{\"name\": \"$1\", \"version\": \"1.0.0\", \"language\": \"$2\", \"level\": \"0.9\"}" > "$1/plugin.json"
+}
 
 step "pip"
 manifest with_pip python

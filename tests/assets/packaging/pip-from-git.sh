@@ -18,7 +18,7 @@ says "Version: $(venv/bin/python -c 'import mgrp_runtime; print(mgrp_runtime.VER
 ls venv/lib/python3*/site-packages/mgr_module/py.typed
 
 mkdir hello
-echo '{"name": "hello", "version": "1.0.0", "language": "python"}' > hello/plugin.json
+echo '{"name": "hello", "version": "1.0.0", "language": "python", "level": "0.9"}' > hello/plugin.json
 cat > hello/module.py << 'END'
 from mgr_module import CLIReadCommand, HandleCommandResult, MgrModule
 
