@@ -46,6 +46,8 @@ public sealed class ArgumentConstraint
     {
         try
         {
+            // Parsed alone first, because the group below would make a pattern such as "a)|(b" valid, outside the anchors.
+            _ = new Regex(pattern, RegexOptions.CultureInvariant);
             return new Regex($@"\A(?:{pattern})\z", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
