@@ -31,12 +31,12 @@ public sealed class LeftOutTests
     {
         var rig = QuorumRig.WithQuorum(3);
 
-        ReportSync(rig, "a", 4.1 * Second);
-        rig["a"].Step(new QuorumInput.Stored(0, 8 * Second));
+        ReportSync(rig, "a", 10.1 * Second);
+        rig["a"].Step(new QuorumInput.Stored(0, 11 * Second));
         rig.Advance(9 * Second);
 
         Assert.Equal([1, 2], rig.Leader.Machine.Quorum);
-        Assert.Equal([("a", 8 * Second)], rig.Leader.Machine.FailingDisks);
+        Assert.Equal([("a", 11 * Second)], rig.Leader.Machine.FailingDisks);
 
         rig.Advance(12 * Second);
         Assert.Equal([0, 1, 2], rig["a"].Machine.Quorum);
@@ -44,13 +44,13 @@ public sealed class LeftOutTests
     }
 
     [Fact]
-    public void A_single_sync_within_the_budget_causes_no_election()
+    public void A_single_sync_within_the_allowance_causes_no_election()
     {
         var rig = QuorumRig.WithQuorum(3);
         var epoch = rig.Leader.Machine.Epoch;
 
-        ReportSync(rig, "a", 3.9 * Second);
-        rig["a"].Step(new QuorumInput.Stored(0, 3.9 * Second));
+        ReportSync(rig, "a", 9.9 * Second);
+        rig["a"].Step(new QuorumInput.Stored(0, 9.9 * Second));
         rig.Advance(30 * Second);
 
         Assert.Equal(epoch, rig.Leader.Machine.Epoch);
@@ -63,8 +63,8 @@ public sealed class LeftOutTests
         var epoch = rig.Leader.Machine.Epoch;
 
         // Each monitor reads the pings of the others only after its own sync.
-        rig.Nodes.ToList().ForEach(static node => node.Step(new QuorumInput.Stored(0, 4.5 * Second)));
-        rig.Nodes.ToList().ForEach(node => ReportSync(rig, node.Name, 4.4 * Second));
+        rig.Nodes.ToList().ForEach(static node => node.Step(new QuorumInput.Stored(0, 10.5 * Second)));
+        rig.Nodes.ToList().ForEach(node => ReportSync(rig, node.Name, 10.4 * Second));
         rig.Advance(Second);
 
         Assert.All(rig.Nodes, static node => Assert.Empty(node.Machine.FailingDisks));
@@ -82,8 +82,8 @@ public sealed class LeftOutTests
             : message;
         rig.Advance(2 * Second);
 
-        rig["b"].Step(new QuorumInput.Received(rig["a"].Address, new PingMessage(4.5 * Second, PingKind.Stalled)));
-        rig["a"].Step(new QuorumInput.Stored(0, 4.5 * Second));
+        rig["b"].Step(new QuorumInput.Received(rig["a"].Address, new PingMessage(10.5 * Second, PingKind.Stalled)));
+        rig["a"].Step(new QuorumInput.Stored(0, 10.5 * Second));
         rig.Advance(10 * Second);
 
         Assert.Equal(epoch, rig["a"].Machine.Epoch);

@@ -103,8 +103,7 @@ public sealed class SlowHardwareTests
     }
 
     [Theory]
-    [InlineData(0, 5)]
-    [InlineData(2, 8)]
+    [InlineData(0, 12)]
     [InlineData(12, 12)]
     [InlineData(13, 1)]
     public void The_time_after_which_a_sync_counts_as_hung_follows_the_previous_sync(int previous, int timeout) =>
@@ -121,8 +120,6 @@ public sealed class SlowHardwareTests
 
     private static void SlowDown(QuorumRig rig, int syncs)
     {
-        // The quorum would do without a if the other disks were fast.
-        rig["a"].Step(new QuorumInput.Received(rig["b"].Address, new PingMessage(Second, PingKind.Stalled)));
         for (var sync = 0; sync < syncs; sync++)
         {
             rig["a"].Step(new QuorumInput.Stored(0, 2 * Second));

@@ -52,13 +52,23 @@ public sealed class ProgressTests
     }
 
     // 132 needs a disk that is only sometimes slow. 186 has a wait for an old lease, which is no slow sync. In 194, the quorum needs
-    // the bad disk although a majority with good disks exists.
+    // the bad disk although a majority with good disks exists. In 15, a peon does not hear the monitor that its leader waits for.
     [Fact]
     public void A_minority_with_bad_disks_does_not_stop_the_others() => Assert.Empty(CheckBadDisks([6, 7, 11, 15, 26, 132, 186, 194]));
 
     [Fact]
     [Trait("matrix", "full")]
     public void Bad_disks_of_a_minority_stop_no_quorum_for_many_seeds() => Assert.Empty(CheckBadDisks(Enumerable.Range(1, 200)));
+
+    [Fact]
+    public void Tolerable_stalls_cost_no_redundancy() => Assert.Empty(CheckStalls([53, 61, 63, 64, 67, 93, 99]));
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public void Tolerable_stalls_cost_no_redundancy_for_many_seeds() => Assert.Empty(CheckStalls(Enumerable.Range(1, 300)));
+
+    private static IEnumerable<string> CheckStalls(IEnumerable<int> seeds) =>
+        seeds.Select(static seed => StallCheck.Run(StallProfile.Draw((ulong)seed), (ulong)seed, Options)).OfType<string>();
 
     private static IEnumerable<string> CheckBadDisks(IEnumerable<int> seeds) =>
         seeds.Select(static seed => BadDiskCheck.Run(Scenario.DrawBadDisks((ulong)seed), (ulong)seed, Options)).OfType<string>();

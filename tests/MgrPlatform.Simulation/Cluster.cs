@@ -152,7 +152,7 @@ public sealed class Cluster
     /// <summary>Small numbers, so that trims and syncs happen within minutes; of a young cluster more has to be copied at once.</summary>
     private QuorumOptions ChooseOptions()
     {
-        var kept = _random.Pick<int>(_options.AreFaultsAimed ? [5, 20, 50, Young] : [5, 20, 50]);
+        var kept = _options.KeptVersions ?? _random.Pick<int>(_options.AreFaultsAimed ? [5, 20, 50, Young] : [5, 20, 50]);
         return ChooseOptions(kept, kept == Young || SyncTime is not null ? 100 : 1);
     }
 

@@ -20,6 +20,7 @@ public static class Program
         --cuts                checks progress during cut links; each seed takes the next pattern (by default all)
         --unstable            checks progress during a flapping link, a restart loop or a full disk
         --bad-disks           checks progress while a minority has slow, hanging or intermittently slow disks
+        --stalls              checks that the quorum stays complete on disks with tolerable stalls
         --stop                at the first seed that is broken
         --trace               tells all that happens
         """;
@@ -61,6 +62,11 @@ public static class Program
         if (arguments.Contains("--bad-disks"))
         {
             return CheckProgress(first, seeds, seed => BadDiskCheck.Run(Scenario.DrawBadDisks(seed), seed, options));
+        }
+
+        if (arguments.Contains("--stalls"))
+        {
+            return CheckProgress(first, seeds, seed => StallCheck.Run(StallProfile.Draw(seed), seed, options));
         }
 
         return Word(arguments, "--bug") switch

@@ -41,4 +41,7 @@ public sealed record SimulationOptions
 
     /// <summary>Created each time a member starts.</summary>
     public Func<PlantedBug> Bug { get; init; } = static () => new NoBug();
+
+    /// <summary>How many Paxos versions the monitors keep. By default the seed chooses, and mostly very few.</summary>
+    public int? KeptVersions { get; init; }
 }

@@ -13,13 +13,11 @@ internal sealed class DiskTable(MachineContext context)
     // A slow sync is an outlier if a majority is at least this much faster. If all disks are slow, none is failing.
     private const int OutlierRatio = 4;
 
-    private static readonly TimeSpan ShortestOutlier = TimeSpan.FromSeconds(1);
+    // A stall of this length does not count against a disk, but can distort the estimates of latency.
+    private static readonly TimeSpan NoticeableStall = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StallMemory = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReviewTime = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan TestInterval = TimeSpan.FromSeconds(1);
-
-    // A test blocks this member, which then cannot vote when the others suddenly need it.
-    private static readonly TimeSpan TestIntervalAfterOutlier = TimeSpan.FromSeconds(5);
 
     // Members with good disks may answer pings but be unable to vote. After this time, elections wait for the failing disks again.
     private static readonly TimeSpan ElectionPatience = TimeSpan.FromSeconds(10);
@@ -39,14 +37,16 @@ internal sealed class DiskTable(MachineContext context)
     /// The latency for which this member asks the others to wait. Outliers do not raise it until the disk counts as failing. They would
     /// lengthen the leases, and the others would then have to wait for those when they continue without this member.
     /// </summary>
-    public TimeSpan OwnLatency => _history.IsFailing || _history.Remaining(context.Now) == DiskHistory.Budget
+    public TimeSpan OwnLatency => _history.IsFailing || _history.DebtAt(context.Now) == TimeSpan.Zero
         ? context.Peers.Disk.Value
-        : Durations.Min(context.Peers.Disk.Value, ShortestOutlier);
+        : Durations.Min(context.Peers.Disk.Value, NoticeableStall);
 
-    /// <summary>Whether this member should write now to find out if its disk has recovered. It may get no other writes.</summary>
-    public bool NeedsTest => _history.IsFailing && (_history.FastSince is null
-        ? IsLeftOut && context.Now - _syncedAt >= TestIntervalAfterOutlier
-        : context.Now - _syncedAt >= TestInterval);
+    /// <summary>
+    /// Whether this member should write now to find out if its disk has recovered. It may get no other writes. After an outlier, it
+    /// does so only while the others have a quorum without it, because another one would delay them.
+    /// </summary>
+    public bool NeedsTest =>
+        _history.IsFailing && context.Now - _syncedAt >= TestInterval && (IsLeftOut || _syncedAt > _history.OutlierAt);
 
     /// <summary>Whether this member or a peer can talk to a majority that has no failing disk.</summary>
     public bool SeesFastMajority => Ranks.Any(HasFastMajority);
@@ -57,12 +57,6 @@ internal sealed class DiskTable(MachineContext context)
 
     // An older release orders the candidates only by rank. Two candidates that disagree could vote for each other forever.
     private bool HasOlderPeer => context.OtherRanks.Any(rank => PeerAt(rank).IsOlderRelease && context.Links.IsLinked(rank));
-
-    // On an overloaded host, a sync also waits for the CPU.
-    private TimeSpan OutlierThreshold => Durations.Min(ShortestOutlier * context.Peers.TimeoutFactor, DiskHistory.Budget);
-
-    // A member that has just had a slow sync must not interrupt a working quorum in order to join it.
-    private TimeSpan SyncLimit => IsLeftOut ? OutlierThreshold : Durations.Max(_history.Remaining(context.Now), OutlierThreshold);
 
     public bool IsFailing(int rank) =>
         (rank == context.Rank ? _history.IsFailing : Find(rank)?.Report?.IsFailing == true) && !HasOlderPeer;
@@ -94,14 +88,14 @@ internal sealed class DiskTable(MachineContext context)
 
     /// <summary>Whether a long sync of either end may have delayed an echo that was requested at this time.</summary>
     public bool HasDelayed(int rank, TimeSpan requested) => PeerAt(rank).LongStallAt > requested
-        || (_ownStall.Length >= ShortestOutlier && _ownStall.At > requested);
+        || (_ownStall.Length >= NoticeableStall && _ownStall.At > requested);
 
     public DiskReport Report(IReadOnlyList<int> unlinked)
     {
         var linked = Ranks.Except(unlinked).ToList();
         var needsFailingDisk = linked.Count >= context.Map.Majority && !IsFastMajority(linked);
         var syncTime = _history.IsFailing ? _history.LongestSync : context.Peers.Disk.Value;
-        return new DiskReport(_history.IsFailing, needsFailingDisk, syncTime, SyncLimit);
+        return new DiskReport(_history.IsFailing, needsFailingDisk, syncTime, _history.SyncLimit(context.Now));
     }
 
     public void OnPingTime()
@@ -122,10 +116,10 @@ internal sealed class DiskTable(MachineContext context)
             _ownStall = new Stall(length, context.Now);
         }
 
-        if (length >= OutlierThreshold && IsOutlier(context.Rank, length) && !HasOlderPeer)
+        if (length >= SyncPings.LongSync && IsOutlier(context.Rank, length) && !HasOlderPeer)
         {
             _beforeOutlier ??= _history;
-            _history = _history.AfterOutlier(length, isOverLimit: length >= SyncLimit, context.Now);
+            _history = _history.AfterOutlier(length, context.Now);
         }
         else
         {
@@ -150,7 +144,7 @@ internal sealed class DiskTable(MachineContext context)
     {
         var peer = PeerAt(rank);
         peer.Stall = age >= peer.Stall.Recent(age, context.Now) / OutlierRatio ? new Stall(age, context.Now) : peer.Stall;
-        peer.LongStallAt = age >= ShortestOutlier ? context.Now : peer.LongStallAt;
+        peer.LongStallAt = age >= NoticeableStall ? context.Now : peer.LongStallAt;
         ReviewOutlier();
         if (peer.Report is not { } report || age < report.SyncLimit || !IsOutlier(rank, age) || HasOlderPeer)
         {

@@ -136,9 +136,24 @@ internal sealed class PeerWatch(
             elections.OnSyncOverdue(rank);
         }
 
-        if (!context.Disks.IsIgnored(rank))
+        if (context.Disks.IsIgnored(rank))
         {
-            context.Rounds.NoteStall(age);
+            return;
+        }
+
+        context.Rounds.NoteStall(age);
+        if (isSync && machine.Role is QuorumRole.Leader or QuorumRole.Electing)
+        {
+            RelayStall(rank, age);
+        }
+    }
+
+    /// <summary>A peer that does not hear the stalled member would otherwise time out while this member waits for it.</summary>
+    private void RelayStall(int stalled, TimeSpan age)
+    {
+        foreach (var rank in context.OtherRanks.Where(rank => context.Links.ReportOf(rank)?.Unheard.Contains(stalled) == true))
+        {
+            Send(context.Map.Members[rank].Address, new PingMessage(age, PingKind.Stalled));
         }
     }
 

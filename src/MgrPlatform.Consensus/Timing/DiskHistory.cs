@@ -1,57 +1,58 @@
 namespace MgrPlatform.Consensus.Timing;
 
 /// <summary>
-/// Decides from a member's own syncs whether its disk is failing. An <i>outlier</i> is a slow sync at a time when the disks of the
-/// majority are much faster. A good disk may have a few. A disk that has failed recently may have none.
+/// Decides from a member's own syncs whether its disk is failing. An <i>outlier</i> is a long sync at a time when the disks of the
+/// majority are much faster. Each second in an outlier adds a second of debt, and each other second pays one back, so the debt lasts
+/// only if outliers take most of the time. A disk is failing from when its debt reaches the allowance until the debt is paid.
 /// </summary>
 internal sealed record DiskHistory
 {
-    /// <summary>The time that a disk may spend in outliers. The quorum waits for them, so this is also its longest pause.</summary>
-    public static readonly TimeSpan Budget = TimeSpan.FromSeconds(4);
+    // As long as ceph-mon waits for a member by default.
+    private static readonly TimeSpan Allowance = 2 * SyncPings.LongSync;
 
-    private const int MaxDoublings = 5;
-
-    private static readonly TimeSpan RefillTime = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan FirstProbation = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Memory = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan HighestCeiling = 8 * Allowance;
 
     public bool IsFailing { get; private init; }
 
     /// <summary>The longest sync since the disk began to fail.</summary>
     public TimeSpan LongestSync { get; private init; }
 
-    /// <summary>When the first sync after the last outlier ended. Null while the last sync was an outlier.</summary>
-    public TimeSpan? FastSince { get; private init; } = TimeSpan.Zero;
+    /// <summary>When the last outlier ended.</summary>
+    public TimeSpan OutlierAt { get; private init; }
 
-    private TimeSpan Spent { get; init; }
+    private TimeSpan Debt { get; init; }
 
-    private TimeSpan LastOutlierAt { get; init; }
+    /// <summary>The debt with which a failure starts, and above which it does not grow.</summary>
+    private TimeSpan Ceiling { get; init; }
 
-    private int Failures { get; init; }
+    private TimeSpan? RecoveredAt { get; init; }
 
-    /// <summary>The part of the budget that is left.</summary>
-    public TimeSpan Remaining(TimeSpan now) => IsFailing || RecentFailures(now) > 0 ? TimeSpan.Zero : Budget - SpentAt(now);
+    public TimeSpan DebtAt(TimeSpan now) => Durations.Max(TimeSpan.Zero, Debt - Durations.Max(TimeSpan.Zero, now - OutlierAt));
 
-    public DiskHistory AfterOutlier(TimeSpan length, bool isOverLimit, TimeSpan now) => this with
+    /// <summary>The length at which an outlier that starts at this time makes the disk count as failing.</summary>
+    public TimeSpan SyncLimit(TimeSpan start) => Durations.Max(Allowance - DebtAt(start), SyncPings.LongSync);
+
+    public DiskHistory AfterOutlier(TimeSpan length, TimeSpan now)
     {
-        IsFailing = IsFailing || isOverLimit,
-        LongestSync = IsFailing ? Durations.Max(LongestSync, length) : length,
-        FastSince = null,
-        Spent = Durations.Min(SpentAt(now) + length, Budget),
-        LastOutlierAt = now,
-        Failures = IsFailing ? Failures : RecentFailures(now) + (isOverLimit ? 1 : 0),
-    };
+        var start = now - length;
+        var debt = DebtAt(start) + length;
+        if (IsFailing)
+        {
+            return this with { Debt = Durations.Min(debt, Ceiling), OutlierAt = now, LongestSync = Durations.Max(LongestSync, length) };
+        }
 
-    /// <summary>The probation doubles with each failure, because each return of a bad disk pauses the quorum again.</summary>
-    public DiskHistory AfterNormalSync(TimeSpan now)
-    {
-        var since = FastSince ?? now;
-        var probation = FirstProbation * (1 << Math.Clamp(Failures - 1, 0, MaxDoublings));
-        var isFailing = IsFailing && now - since < probation;
-        return since == FastSince && isFailing == IsFailing ? this : this with { FastSince = since, IsFailing = isFailing };
+        if (debt < Allowance)
+        {
+            return this with { Debt = debt, OutlierAt = now };
+        }
+
+        // A disk can pass its tests and still fail under the quorum's load. If its last stay was mostly a pause, it must wait longer.
+        var wasFutile = start + SyncLimit(start) - RecoveredAt < 2 * Allowance;
+        var ceiling = wasFutile ? Durations.Min(2 * Ceiling, HighestCeiling) : Allowance;
+        return this with { IsFailing = true, Debt = ceiling, Ceiling = ceiling, OutlierAt = now, LongestSync = length };
     }
 
-    private int RecentFailures(TimeSpan now) => now - LastOutlierAt < Memory ? Failures : 0;
-
-    private TimeSpan SpentAt(TimeSpan now) => Durations.Max(TimeSpan.Zero, Spent - (Budget * ((now - LastOutlierAt) / RefillTime)));
+    /// <summary>Time alone ends no failure, because an idle disk proves nothing.</summary>
+    public DiskHistory AfterNormalSync(TimeSpan now) =>
+        IsFailing && DebtAt(now) == TimeSpan.Zero ? this with { IsFailing = false, RecoveredAt = now } : this;
 }

@@ -13,13 +13,16 @@ public static class SyncPings
     /// <summary>A disk sync or round trip shorter than this is ignored, because the configured timeouts allow for it.</summary>
     public static readonly TimeSpan Negligible = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>
+    /// Only a sync of at least this length counts against a disk. Below it, the two syncs of a commit fit into the 10 s for which
+    /// ceph-mon waits, and a disk that ceph-mon might keep in its quorum must stay in this one.
+    /// </summary>
+    public static readonly TimeSpan LongSync = TimeSpan.FromSeconds(5);
+
+    /// <summary>Longer than any sync limit of <see cref="DiskHistory"/>, so that the peers see a sync exceed its limit.</summary>
     internal static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(12);
 
-    private static readonly TimeSpan MinTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan FailingTimeout = TimeSpan.FromSeconds(30);
-
-    // A sync that includes a checkpoint of the store waits for the disk several times.
-    private const int CheckpointFactor = 4;
 
     /// <summary>
     /// Returns the duration after which a disk sync counts as hung. The pings then stop, so that the other members continue without
@@ -36,8 +39,6 @@ public static class SyncPings
             return FailingTimeout;
         }
 
-        return previousSync > MaxTimeout
-            ? TimeSpan.FromSeconds(1)
-            : Durations.Clamp(previousSync * CheckpointFactor, MinTimeout, MaxTimeout);
+        return previousSync > MaxTimeout ? TimeSpan.FromSeconds(1) : MaxTimeout;
     }
 }

@@ -10,8 +10,8 @@ namespace MgrPlatform.Monitor.Daemon;
 /// </summary>
 internal sealed partial class SyncPinger : IDisposable
 {
-    // As long as a monitor outside the quorum keeps its clients. A short stall must not make thousands of them reconnect.
-    private static readonly TimeSpan ClientLimit = TimeSpan.FromSeconds(10);
+    // A short stall must not make thousands of clients reconnect.
+    private static readonly TimeSpan ClientLimit = TimeSpan.FromSeconds(15);
 
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -40,7 +40,7 @@ internal sealed partial class SyncPinger : IDisposable
     /// </summary>
     public bool IsHung => Volatile.Read(ref _running) is { Peers.Count: > 0 } sync && _time.GetElapsedTime(sync.StartedAt) >= sync.Timeout;
 
-    /// <summary>Called on the pinger's thread when a sync has counted as hung for ten seconds.</summary>
+    /// <summary>Called on the pinger's thread when a hung sync has lasted 15 s.</summary>
     public Action DisconnectClients { get; init; } = static () => { };
 
     public void Start() => _thread.Start();
@@ -117,7 +117,7 @@ internal sealed partial class SyncPinger : IDisposable
             LogHung(_logger, (int)age.TotalSeconds);
         }
 
-        if (!ReferenceEquals(_disconnected, sync) && age >= sync.Timeout + ClientLimit && sync.Peers.Count > 0)
+        if (!ReferenceEquals(_disconnected, sync) && age >= ClientLimit && sync.Peers.Count > 0)
         {
             _disconnected = sync;
             DisconnectClients();

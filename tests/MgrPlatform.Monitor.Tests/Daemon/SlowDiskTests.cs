@@ -40,15 +40,28 @@ public sealed class SlowDiskTests
     }
 
     [Fact]
-    public void Health_names_a_monitor_that_is_left_out_because_of_its_disk()
+    public void A_long_but_tolerable_sync_only_raises_a_warning()
     {
         var cluster = new TestCluster(3).Start();
-        cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(8)));
+        cluster.Give("b", new MonitorInput.Stored(0, TimeSpan.FromSeconds(8)));
         cluster.Pass(TimeSpan.FromSeconds(9));
 
         var health = cluster.Connect("c").Run("health", "detail", "detail").Output;
 
-        Assert.Contains("MON_DISK_SLOW: mon a is slow to write to disk\n    mon.a took at least 8 s", health, StringComparison.Ordinal);
+        Assert.Contains("mon.b takes about 8000 ms to sync its store", health, StringComparison.Ordinal);
+        Assert.DoesNotContain("MON_DOWN", health, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Health_names_a_monitor_that_is_left_out_because_of_its_disk()
+    {
+        var cluster = new TestCluster(3).Start();
+        cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(11)));
+        cluster.Pass(TimeSpan.FromSeconds(9));
+
+        var health = cluster.Connect("c").Run("health", "detail", "detail").Output;
+
+        Assert.Contains("MON_DISK_SLOW: mon a is slow to write to disk\n    mon.a took at least 11 s", health, StringComparison.Ordinal);
         Assert.Contains("1/3 mons down, quorum b,c", health, StringComparison.Ordinal);
     }
 
@@ -56,16 +69,16 @@ public sealed class SlowDiskTests
     public void Health_never_names_the_disk_of_the_monitor_that_had_the_rank_before()
     {
         var cluster = new TestCluster(5).Start();
-        cluster.Give("c", new MonitorInput.Stored(0, TimeSpan.FromSeconds(8)));
+        cluster.Give("c", new MonitorInput.Stored(0, TimeSpan.FromSeconds(11)));
         cluster.Pass(TimeSpan.FromSeconds(6));
         cluster.Kill("c");
         cluster.Pass(TimeSpan.FromSeconds(10));
-        Assert.Contains("mon.c took at least 8 s to sync its store on sdc of vm", Health(), StringComparison.Ordinal);
+        Assert.Contains("mon.c took at least 11 s to sync its store on sdc of vm", Health(), StringComparison.Ordinal);
 
         Assert.Equal(0, cluster.Connect("d").Run("mon rm", "name", "a").Code);
         cluster.Pass(TimeSpan.FromSeconds(20));
 
-        Assert.Contains("mon.c took at least 8 s", Health(), StringComparison.Ordinal);
+        Assert.Contains("mon.c took at least 11 s", Health(), StringComparison.Ordinal);
         Assert.DoesNotContain("sdb", Health(), StringComparison.Ordinal);
 
         string Health() => cluster.Connect("d").Run("health", "detail", "detail").Output;
@@ -77,11 +90,11 @@ public sealed class SlowDiskTests
     public void A_recovered_monitor_that_reaches_only_the_leader_returns(bool hasMissedMap)
     {
         var cluster = new TestCluster(3).Start();
-        cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(8)));
+        cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(11)));
         cluster.Cuts.UnionWith([("a", "c"), ("c", "a")]);
         cluster.Until(() => cluster.Monitors["b"].Context.IsLeader);
         cluster.Pass(TimeSpan.FromSeconds(2));
-        cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(8)));
+        cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(11)));
         if (hasMissedMap)
         {
             Assert.Equal(0, cluster.Connect("b").Run("mon set election_strategy", "strategy", "disallow").Code);
@@ -120,14 +133,14 @@ public sealed class SlowDiskTests
         using var pinger = new SyncPinger(time, logger, (peer, age) =>
         {
             pings.Add((peer, age.TotalSeconds));
-            time.Advance(2);
+            time.Advance(6);
         });
         pinger.Start();
 
         var blocked = pinger.Run(Sync, ["b"]);
 
-        Assert.Equal([("b", 1.0), ("b", 3.0)], pings);
-        Assert.Equal(TimeSpan.FromSeconds(5), blocked);
+        Assert.Equal([("b", 1.0), ("b", 7.0)], pings);
+        Assert.Equal(TimeSpan.FromSeconds(13), blocked);
 
         void Sync()
         {
@@ -151,11 +164,11 @@ public sealed class SlowDiskTests
 
         void Sync()
         {
-            time.Advance(4);
+            time.Advance(11);
             Assert.False(pinger.IsHung);
             time.Advance(1);
             Assert.True(pinger.IsHung);
-            time.Advance(10);
+            time.Advance(3);
             Assert.True(disconnected.Wait(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken));
         }
     }

@@ -16,11 +16,6 @@ public sealed class SlowLiveness(Cluster cluster, SlowHardware hardware)
     {
         Members.ForEach(static member => member.Start()); // A stop that waited for a sync may have come after the repair.
         Pass(Limit(20, rounds: 30));
-        if (hardware.MaxSync >= TimeSpan.FromSeconds(1) && Members.Count(hardware.HasSlowDisk) <= Members.Count / 2)
-        {
-            CheckSlowMinority();
-        }
-
         CheckStable();
         if (Members.Count >= 3)
         {
@@ -33,20 +28,6 @@ public sealed class SlowLiveness(Cluster cluster, SlowHardware hardware)
         cluster.Clients.ForEach(static client => client.IsStopped = true);
         Await("serving the last requests", Limit(5, rounds: 10), () => cluster.Clients.All(static client => client.IsIdle));
         Pass(Limit(0, rounds: 3));
-    }
-
-    /// <summary>
-    /// The quorum may leave out such a minority, which <c>BadDiskCheck</c> examines. It must take it back when all disks are slow.
-    /// </summary>
-    private void CheckSlowMinority()
-    {
-        var fast = Members.FindAll(member => !hardware.HasSlowDisk(member));
-        Await("a quorum with every fast member", Limit(5, rounds: 14), () => fast.TrueForAll(IsInQuorum));
-        hardware.SlowDownAllDisks();
-        Await("the return of the slow members", Limit(400, rounds: 0), () => Members.TrueForAll(IsInQuorum));
-
-        // For ten minutes after a disk has failed, one slow sync rightly causes an election.
-        Pass(Limit(600, rounds: 0));
     }
 
     /// <summary>No election, even when the disks turn slow suddenly, and every member and client makes progress.</summary>
@@ -104,8 +85,6 @@ public sealed class SlowLiveness(Cluster cluster, SlowHardware hardware)
         leader.Pause();
         hardware.AreDisksHealthy = true;
     }
-
-    private static bool IsInQuorum(MemberProcess member) => member.Member!.View.Quorum.Count > 0;
 
     private static bool IsReadable(MemberProcess member) => member.Member!.View.IsReadable(member.LocalTime);
 

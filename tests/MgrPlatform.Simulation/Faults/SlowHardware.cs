@@ -9,7 +9,7 @@ public sealed class SlowHardware(Randomness random)
     private static readonly TimeSpan HealthySync = TimeSpan.FromMilliseconds(1);
 
     // One bit per member.
-    private ulong _slowDisks = random.Chance(0.5) ? ulong.MaxValue : random.Next();
+    private readonly ulong _slowDisks = random.Chance(0.5) ? ulong.MaxValue : random.Next();
     private readonly ulong _slowLinks = random.Chance(0.5) ? ulong.MaxValue : random.Next();
     private readonly double _jitter = random.Pick([0, 0.2, 0.7]);
 
@@ -33,10 +33,6 @@ public sealed class SlowHardware(Randomness random)
 
         return !AreDisksHealthy && Has(_slowDisks, member) ? Vary(MaxSync) : HealthySync * member.DiskSlowness;
     }
-
-    public bool HasSlowDisk(MemberProcess member) => Has(_slowDisks, member);
-
-    public void SlowDownAllDisks() => _slowDisks = ulong.MaxValue;
 
     public TimeSpan LinkDelay(MemberProcess from, MemberProcess to) =>
         Has(_slowLinks, from) || Has(_slowLinks, to) ? Vary(MaxLinkDelay) : TimeSpan.Zero;

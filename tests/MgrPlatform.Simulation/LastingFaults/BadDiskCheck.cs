@@ -1,5 +1,5 @@
+using MgrPlatform.Consensus.Timing;
 using MgrPlatform.Simulation.Checkers;
-using MgrPlatform.Simulation.Clients;
 using MgrPlatform.Simulation.Members;
 using MgrPlatform.Simulation.Scheduling;
 
@@ -12,20 +12,25 @@ namespace MgrPlatform.Simulation.LastingFaults;
 public sealed class BadDiskCheck
 {
     private static readonly TimeSpan FastSync = TimeSpan.FromMilliseconds(1);
-    private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan FaultTime = TimeSpan.FromSeconds(120);
-    private static readonly TimeSpan FirstPauseLimit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan PauseLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Allowance = TimeSpan.FromSeconds(10);
 
-    // A disk that has failed many times must be fast for more than five minutes.
-    private static readonly TimeSpan ReturnLimit = TimeSpan.FromSeconds(400);
+    // The allowance, one more sync of 5 s, an election and a lease.
+    private static readonly TimeSpan FirstPauseLimit = TimeSpan.FromSeconds(20);
+
+    // A disk that was slow but tolerable has also lengthened the leases to 15 s.
+    private static readonly TimeSpan LongLeasePauseLimit = TimeSpan.FromSeconds(35);
+
+    // A disk that has failed many times must be fast for 80 s, and its last slow sync may have just begun.
+    private static readonly TimeSpan ReturnLimit = TimeSpan.FromSeconds(140);
 
     private readonly Scenario _scenario;
     private readonly Cluster _cluster;
     private readonly Randomness _random;
+    private readonly SteadyWriter _writer;
     private TimeSpan? _badSince;
-    private long _writes;
 
     private BadDiskCheck(Scenario scenario, ulong seed, SimulationOptions options)
     {
@@ -33,6 +38,7 @@ public sealed class BadDiskCheck
         _random = new Randomness(~seed);
         _cluster = new Cluster(seed, options with { Layout = scenario.Layout, Clients = 1, SyncTime = SyncTime });
         _cluster.Clients[0].IsStopped = true;
+        _writer = new SteadyWriter(_cluster, _random, () => Good);
     }
 
     private List<MemberProcess> Good => [.. _cluster.Members.Where(member => member.IsAlive && DiskOf(member) is null)];
@@ -54,17 +60,21 @@ public sealed class BadDiskCheck
     private void Run()
     {
         _cluster.Start();
-        WriteUntil(TimeSpan.FromSeconds(8), static () => false);
+        _writer.WriteFor(TimeSpan.FromSeconds(8));
         var cuts = new ScenarioFaults(_cluster, _scenario, _random.Fork());
         cuts.Apply();
-        WriteUntil(_scenario.Cuts.Count > 0 ? SettleTime : TimeSpan.Zero, static () => false);
+        _writer.WriteFor(_scenario.Cuts.Count > 0 ? SettleTime : TimeSpan.Zero);
 
         _cluster.Trace("*** the disks go bad");
         _badSince = _cluster.Events.Now;
-        CheckPauses();
         if (_scenario.BadDisks.All(IsAlwaysFailing))
         {
+            CheckFirstPauses();
             CheckStable();
+        }
+        else
+        {
+            CheckRepeatedPauses();
         }
 
         cuts.Repair();
@@ -76,30 +86,50 @@ public sealed class BadDiskCheck
         CheckRepaired();
     }
 
-    /// <summary>Each disk may cause one long pause, because the quorum first has to learn that it is bad.</summary>
-    private void CheckPauses()
+    /// <summary>Each disk may pause the quorum for a while, because the quorum first has to learn that it is bad.</summary>
+    private void CheckFirstPauses()
+    {
+        var lost = Total(MeasurePauses(FirstPauseLimit), above: PauseLimit);
+        _writer.Require(lost <= FirstPauseLimit * _scenario.BadDisks.Count, $"long pauses took {lost.TotalSeconds:0} s");
+    }
+
+    /// <summary>A disk that is bad only at times returns, and then pauses the quorum again. That must not take most of the time.</summary>
+    private void CheckRepeatedPauses()
+    {
+        // A second disk that is slow but tolerable takes part in each election, with several syncs.
+        var tolerable = _scenario.BadDisks.Where(static disk => disk.Pattern != DiskPattern.Hanging && disk.Sync < SyncPings.LongSync);
+        var election = _scenario.BadDisks.Count > 1 ? tolerable.Select(static disk => disk.Sync).DefaultIfEmpty().Max() * 4 : default;
+        var lost = Total(MeasurePauses(LongLeasePauseLimit + election), above: Allowance + election);
+        _writer.Require(lost <= FaultTime / 2, $"long pauses took {lost.TotalSeconds:0} s");
+    }
+
+    private static TimeSpan Total(List<TimeSpan> pauses, TimeSpan above) =>
+        TimeSpan.FromTicks(pauses.Where(pause => pause > above).Sum(static pause => pause.Ticks));
+
+    private List<TimeSpan> MeasurePauses(TimeSpan limit)
     {
         var end = _cluster.Events.Now + FaultTime;
-        var firstPauses = _scenario.BadDisks.Count;
+        List<TimeSpan> pauses = [];
         while (_cluster.Events.Now < end)
         {
             var began = _cluster.Events.Now;
-            var limit = firstPauses > 0 ? FirstPauseLimit : PauseLimit;
-            Require(Commits(limit), $"no commit for {limit.TotalSeconds} s");
-            firstPauses -= _cluster.Events.Now - began > PauseLimit ? 1 : 0;
+            _writer.Require(_writer.Commits(limit), $"no commit for {limit.TotalSeconds} s");
+            pauses.Add(_cluster.Events.Now - began);
         }
+
+        return pauses;
     }
 
     private void CheckStable()
     {
         var leader = _cluster.Leader;
-        Require(leader is not null && DiskOf(leader) is null, "no monitor with a good disk leads");
+        _writer.Require(leader is not null && DiskOf(leader) is null, "no monitor with a good disk leads");
         var epoch = leader!.Member!.View.Epoch;
         var end = _cluster.Events.Now + SettleTime;
         while (_cluster.Events.Now < end)
         {
-            Require(Commits(TimeSpan.FromSeconds(1)), "a write waits for a bad disk");
-            Require(_cluster.Leader?.Member!.View.Epoch == epoch, "another election during the fault");
+            _writer.Require(_writer.Commits(TimeSpan.FromSeconds(1)), "a write waits for a bad disk");
+            _writer.Require(_cluster.Leader?.Member!.View.Epoch == epoch, "another election during the fault");
         }
     }
 
@@ -115,12 +145,12 @@ public sealed class BadDiskCheck
         var limit = TimeSpan.FromSeconds(20) + (_scenario.BadDisks.Max(static disk => disk.Sync) * 14);
         for (var commit = 0; commit < 3; commit++)
         {
-            Require(Commits(limit), "no commit in a majority that needs a bad disk");
+            _writer.Require(_writer.Commits(limit), "no commit in a majority that needs a bad disk");
         }
 
         if (_scenario.BadDisks.All(IsAlwaysFailing))
         {
-            Require(_cluster.Leader is { } leader && DiskOf(leader) is null, "a bad disk leads although a good one could");
+            _writer.Require(_cluster.Leader is { } leader && DiskOf(leader) is null, "a bad disk leads although a good one could");
         }
     }
 
@@ -140,14 +170,14 @@ public sealed class BadDiskCheck
 
         var layout = _scenario.Layout;
         var best = Enumerable.Range(0, layout.Size).First(layout.MayLead);
-        var isRestored = WriteUntil(ReturnLimit, () => _cluster.Leader is { } leader
+        var isRestored = _writer.WriteUntil(ReturnLimit, () => _cluster.Leader is { } leader
             && leader.Member!.View.Quorum.Count == layout.Size
             && (layout.PrefersConnected ? layout.MayLead(leader.Index) : leader.Index == best));
-        Require(isRestored, "the quorum is incomplete or has the wrong leader after the repair");
+        _writer.Require(isRestored, "the quorum is incomplete or has the wrong leader after the repair");
     }
 
     private static bool IsAlwaysFailing(BadDisk disk) =>
-        disk.Pattern == DiskPattern.Hanging || (disk.Pattern == DiskPattern.Always && disk.Sync.TotalSeconds >= 1);
+        disk.Pattern == DiskPattern.Hanging || (disk.Pattern == DiskPattern.Always && disk.Sync.TotalSeconds >= 5);
 
     private BadDisk? DiskOf(MemberProcess member) => _scenario.BadDisks.FirstOrDefault(disk => disk.Rank == member.Index);
 
@@ -155,39 +185,5 @@ public sealed class BadDiskCheck
     {
         var sync = _badSince is { } since ? DiskOf(member)?.NextSync(_cluster.Events.Now - since, _random) : null;
         return sync > FastSync ? sync.Value : FastSync;
-    }
-
-    private bool Commits(TimeSpan limit)
-    {
-        var before = _cluster.Checker.Commits;
-        return WriteUntil(limit, () => _cluster.Checker.Commits > before);
-    }
-
-    /// <summary>Writes through the monitors with good disks, and returns whether the condition held within the limit.</summary>
-    private bool WriteUntil(TimeSpan limit, Func<bool> isDone)
-    {
-        var end = _cluster.Events.Now + limit;
-        while (!isDone() && _cluster.Events.Now < end)
-        {
-            var members = Good.FindAll(static member => member.Member!.View.Quorum.Count > 0);
-            if (members.Count > 0)
-            {
-                var request = new ClientRequest(1, ++_writes, 1, OperationKind.Set, "alpha", $"value {_writes}");
-                _cluster.SendFromClient(_random.Pick(members), request, static _ => { });
-            }
-
-            Simulator.RunUntil(_cluster, _cluster.Events.Now + WriteInterval);
-        }
-
-        return isDone();
-    }
-
-    private void Require(bool condition, string otherwise)
-    {
-        if (!condition)
-        {
-            var seconds = (int)_cluster.Events.Now.TotalSeconds;
-            throw new InvariantException($"(progress) {otherwise} at {seconds} s: {Liveness.Describe(_cluster)}");
-        }
     }
 }

@@ -1,3 +1,4 @@
+using MgrPlatform.Consensus.Timing;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services.Monmap;
 using MgrPlatform.Wire.Maps.Health;
@@ -58,13 +59,15 @@ internal sealed class SlowDisk(MonitorContext monitor)
                 : new MonitorEffect.Report(LogLevel.Information, "the disk no longer counts as failing"));
         }
 
-        if (latency < Threshold || lastSync < Threshold)
+        // The estimate ignores a single slow sync, but a long one has paused the whole quorum.
+        var syncTime = lastSync >= SyncPings.LongSync ? lastSync : latency;
+        if (syncTime < Threshold || lastSync < Threshold)
         {
             _clearAt ??= monitor.Elapsed + ClearDelay;
             return;
         }
 
-        var milliseconds = (long)latency.TotalMilliseconds;
+        var milliseconds = (long)syncTime.TotalMilliseconds;
         if (milliseconds > SyncMilliseconds * 2 || milliseconds < SyncMilliseconds / 2)
         {
             // Also write to the daemon's log, because health checks need a quorum.
