@@ -173,6 +173,8 @@ class Cluster:
         for manager in self.topology.managers:
             self.create_key(manager, "mon 'allow profile mgr' osd 'allow *' mds 'allow *'")
             self.daemons.start(manager)
+        if not self.topology.osds:
+            return
         self.create_osds(*self.topology.osds)
         for mds in self.topology.metadata_servers:
             self.create_mds(mds)

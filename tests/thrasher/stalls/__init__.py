@@ -1,0 +1,1 @@
+"""Monitors on disks that stall."""
