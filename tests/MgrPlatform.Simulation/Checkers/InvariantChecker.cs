@@ -18,6 +18,9 @@ public sealed class InvariantChecker(Func<TimeSpan> now)
 
     public long Commits => _values.Count - 1;
 
+    /// <summary>How many elections have been won. The epoch would overstate this, because a join can skip one.</summary>
+    public int Elections => _leaders.Count;
+
     public IReadOnlySet<Failpoint> Failpoints => _failpoints;
 
     public void Passed(Failpoint failpoint) => _failpoints.Add(failpoint);

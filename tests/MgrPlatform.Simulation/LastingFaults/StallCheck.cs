@@ -108,12 +108,12 @@ public sealed class StallCheck
 
     private void CheckJoin()
     {
-        var epoch = Epoch;
+        var before = _cluster.Checker.Elections;
         var limit = TimeSpan.FromSeconds(10) + (_profile.Longest * 20) + ReturnDelay();
         _writer.Require(_writer.WriteUntil(limit, IsComplete), $"the quorum is incomplete after {limit.TotalSeconds:0} s");
         _writer.WriteFor(LateReset);
         _writer.Require(_writer.WriteUntil(limit, IsComplete), "the quorum is incomplete again");
-        var elections = (Epoch - epoch) / 2;
+        var elections = _cluster.Checker.Elections - before;
         _writer.Require(elections <= MaxElectionsToJoin, $"{elections} elections for one monitor to join");
     }
 
