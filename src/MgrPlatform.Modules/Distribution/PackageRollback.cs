@@ -18,7 +18,10 @@ internal sealed class PackageRollback(
     {
         // An automatic rollback is committed long before the failed upgrade returns. Until then, the sender still means that upgrade.
         var watched = watch.FindVersion(module);
-        var seen = (await store.ReadAsync(client.Token)).Find(module) ?? throw PackageInstaller.NotInstalled(module);
+
+        // A read from the monitors would also show a commit that is in progress, which the sender cannot have seen.
+        var seen = PackageRecords.Installations.Find(env.Backend.Store, module).Value
+            ?? (await store.ReadAsync(client.Token)).Find(module) ?? throw PackageInstaller.NotInstalled(module);
         var isChangePending = seen.Change is { } id && PendingChange.Find(env.Backend.Store, module)?.Id == id;
         from ??= seen.RolledBackFrom is { } undone && (undone == watched || isChangePending) ? undone : seen.Current.Version;
         if (seen.Previous is { } expected && PackageVersion.AreSame(from, seen.Current.Version))
