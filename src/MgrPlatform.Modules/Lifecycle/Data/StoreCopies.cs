@@ -31,10 +31,17 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
     public async Task UpdateAsync(StoreCopyRecord wanted, CancellationToken cancellationToken)
     {
         var old = Record;
-        await StoreCopyRecord.Records.PutAsync(env.Backend, module, wanted, cancellationToken);
-        foreach (var copy in old.FindEvicted(wanted))
+        try
         {
-            env.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "info", $"Module {module}: {DescribeEviction(copy)}"));
+            await StoreCopyRecord.Records.PutAsync(env.Backend, module, wanted, cancellationToken);
+        }
+        finally
+        {
+            // A write that returns an error may have been committed, and its repetition would find nothing to report.
+            foreach (var copy in old.FindEvicted(Record))
+            {
+                env.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "info", $"Module {module}: {DescribeEviction(copy)}"));
+            }
         }
 
         await SweepAsync(old.Copies.Where(copy => !wanted.Copies.Any(kept => kept.Upload == copy.Upload)), cancellationToken);
