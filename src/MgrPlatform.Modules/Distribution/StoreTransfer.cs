@@ -64,6 +64,8 @@ internal sealed class StoreTransfer(
         {
             if (request is null || !await WasCommittedAsync(module, request, client.Token))
             {
+                // An import takes the place only of a replacement that has failed. One that is in progress must get its copy.
+                await planner.WaitAsync(module, static change => change.Data is not null, client.Token);
                 await CheckAsync(module, data, copies, skipsCopy, client.Token);
                 var uploaded = await copies.UploadAsync(data, "from an imported file", client.Token);
                 client.ThrowIfGone();
