@@ -2,6 +2,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Dispatch;
 
@@ -88,6 +89,10 @@ internal sealed class CommandRouter(
         catch (CommandException error)
         {
             return CommandResult.Failure(error.Errno, error.Message);
+        }
+        catch (ModuleCallException error) when (!cancellationToken.IsCancellationRequested)
+        {
+            return CommandResult.Failure(Errno.InputOutput, error.Message); // The monitors have refused a read or a write.
         }
     }
 }
