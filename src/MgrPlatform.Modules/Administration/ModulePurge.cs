@@ -12,7 +12,7 @@ using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Administration;
 
-/// <summary><c>module purge</c>. It imports an empty store, so the next manager finishes deleting the keys after a failover.</summary>
+/// <summary><c>module purge</c>. It is stored like the import of an empty store, so the next manager finishes it.</summary>
 internal sealed class ModulePurge(
     HostEnvironment env, FeatureRegistry features, ModuleRegistry plugins, ActionLog actionLog, PackageLocks locks, ChangePlanner planner,
     PendingChanges pending) : IHostFeature
@@ -64,6 +64,7 @@ internal sealed class ModulePurge(
             Options = NamesOf(module, env.Backend.Options).ToDictionary(static name => name, static string? (_) => null),
             Data = await copies.UploadAsync(empty, "by a purge", cancellationToken),
             SkipsCopy = true,
+            IsPurge = true,
         };
         await planner.CommitDataAsync(module, change, cancellationToken);
         if (await pending.FinishAsync(module, static _ => true) is { } problem)
@@ -71,15 +72,11 @@ internal sealed class ModulePurge(
             throw new CommandException(Errno.InputOutput, $"the purge of '{module}' has begun, but {problem}; repeat the command");
         }
 
-        await (hasPieces ? copies.PurgeAsync(cancellationToken) : Task.CompletedTask);
+        await (hasPieces ? copies.PurgeAsync(cancellationToken) : Task.CompletedTask); // An interrupted import leaves some too.
         do
         {
             // A command for a job can arrive meanwhile, and store that job again.
-            foreach (var set in features.Records.Where(static set => set.IsPurged))
-            {
-                await set.RemoveAllAsync(env.Backend, module, cancellationToken);
-            }
-
+            await JobStore.Records.RemoveAllAsync(env.Backend, module, cancellationToken);
             var isChanged = $"the jobs of module '{module}' are still being changed; repeat the command";
             await LimitAsync(token => WaitForWorkAsync(module, token), isChanged, cancellationToken);
         }

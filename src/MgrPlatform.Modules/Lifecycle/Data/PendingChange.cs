@@ -37,6 +37,10 @@ internal sealed record PendingChange(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeededNoCopy { get; init; }
 
+    /// <summary>The module's copies and the host's other records of it are deleted too. mgrp 0.9 leaves them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPurge { get; init; }
+
     /// <summary>Identifies the command of an import, so that it runs once although its client resends it.</summary>
     public string? Request { get; init; }
 

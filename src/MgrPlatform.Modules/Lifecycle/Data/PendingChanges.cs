@@ -9,7 +9,7 @@ using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 namespace MgrPlatform.Modules.Lifecycle.Data;
 
 /// <summary>Carries out each <see cref="PendingChange"/>. Thread-safe.</summary>
-internal sealed partial class PendingChanges(HostEnvironment env, ModuleDirectory modules, HostSignals signals)
+internal sealed partial class PendingChanges(HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, HostSignals signals)
 {
     private const int RememberedImports = 8;
 
@@ -110,6 +110,8 @@ internal sealed partial class PendingChanges(HostEnvironment env, ModuleDirector
                     await backend.SetOptionAsync(StoreKey.Of(module, name), value, cancellationToken);
                 }
             }
+
+            await (change.IsPurge ? PurgeRecordsAsync(module, copies, cancellationToken) : Task.CompletedTask);
         }
 
         // Its own record goes last, or a change that it has replaced would come into force.
@@ -120,6 +122,15 @@ internal sealed partial class PendingChanges(HostEnvironment env, ModuleDirector
         }
 
         await copies.SweepAsync(finished.Select(static each => each.Data).OfType<StoreCopy>(), cancellationToken);
+    }
+
+    private async Task PurgeRecordsAsync(string module, StoreCopies copies, CancellationToken cancellationToken)
+    {
+        await (copies.Record.Copies.Length > 0 ? copies.PurgeAsync(cancellationToken) : Task.CompletedTask);
+        foreach (var set in features.Records.Where(static set => set.IsPurged && set != PendingChange.Records))
+        {
+            await set.RemoveAllAsync(env.Backend, module, cancellationToken);
+        }
     }
 
     private async Task ReplaceDataAsync(
