@@ -44,9 +44,9 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
 {
     public const string OptionName = "limit";
 
-    private const string ImmediateLevel = "0.7";
-    private const string DeferringLevel = "0.8";
-    private const string ExclusiveLevel = "0.9";
+    public const string ImmediateLevel = "0.7";
+    public const string DeferringLevel = "0.8";
+    public const string ExclusiveLevel = "0.9";
 
     public string Standby { get; init; } = "cold";
 
@@ -70,6 +70,8 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
     /// <summary>Its constructor throws at its end.</summary>
     public bool IsBroken { get; init; }
 
+    public bool CanFail => IsBroken || Migration > Migration.IsSlow;
+
     /// <summary>The other versions stand for code that binds its port by itself.</summary>
     public bool KeepsPorts => Version % 4 != 0 && !Has(Traits.PartOfCeph);
 
@@ -89,6 +91,8 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
     /// <summary>Its migration step also changes the cluster, which no copy of the store undoes.</summary>
     public bool SendsWhileMigrating => Has(Traits.MigratesStore) && Version % 3 == 0;
 
+    public override int GetHashCode() => Version;
+
     public bool Has(Traits any) => (Traits & any) != 0;
 
     /// <summary>A working successor, with a random manifest.</summary>
@@ -98,15 +102,10 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
         var storeVersion = StoreVersion + (migrates ? 1 : 0);
         var hasStoreVersion = storeVersion > 1 || world.OneIn(3);
         var version = world.Versions.Count + 1;
-
-        // A constructor that converts data is correct only if the old run cannot write meanwhile.
-        var needsLevel = Has(Traits.ConvertsWhileLoading) && !hasStoreVersion;
         return new Code(Name, Traits, version)
         {
             Standby = Has(Traits.ChangesStandbyMode) ? world.AnyOf("warm", "warm", "cold", "serve") : Standby,
-            Level = needsLevel
-                ? world.AnyOf(DeferringLevel, ExclusiveLevel)
-                : world.AnyOf(ImmediateLevel, DeferringLevel, ExclusiveLevel, ExclusiveLevel),
+            Level = world.AnyOf(ImmediateLevel, DeferringLevel, ExclusiveLevel, ExclusiveLevel),
             StoreVersion = storeVersion,
             HasStoreVersion = hasStoreVersion,
             Migration = migrates && world.OneIn(4) ? Migration.IsSlow : Migration.Works,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Packages;
@@ -30,6 +31,9 @@ internal sealed class Disk(World world) : ILocalFiles, IPackageFiles
     /// <summary>The modules whose directory was moved away. It returns with the same stamp.</summary>
     public HashSet<string> Missing { get; } = [];
 
+    /// <summary>The versions whose packages it cannot fetch.</summary>
+    public HashSet<int> Unfetchable { get; } = [];
+
     public IReadOnlyList<Plugin> Hidden => [];
 
     public void Save(Code code)
@@ -38,9 +42,10 @@ internal sealed class Disk(World world) : ILocalFiles, IPackageFiles
         _folders[folder] = code.ToPlugin(folder, ++_lastStamp);
     }
 
-    public ImmutableSortedDictionary<string, Plugin> Scan(IReadOnlyList<string> paths, bool readsAll) => _folders.Values
-        .Where(Exists)
-        .Concat(paths.Where(static path => path != PluginPath).Select(FindPackage).OfType<Plugin>())
+    public ImmutableSortedDictionary<string, Plugin> Scan(IReadOnlyList<string> paths, bool readsAll) => paths
+        .Where(static path => path != PluginPath).Select(FindPackage).OfType<Plugin>()
+        .Concat(_folders.Values.Where(Exists))
+        .DistinctBy(static plugin => plugin.Name)
         .ToImmutableSortedDictionary(static plugin => plugin.Name, static plugin => plugin, StringComparer.Ordinal);
 
     // Otherwise the host scans rarely, which makes long outages cheap.
@@ -72,6 +77,11 @@ internal sealed class Disk(World world) : ILocalFiles, IPackageFiles
         if (!Has(package.Sha256, module))
         {
             await world.DelayUpToAsync(2);
+            if (Unfetchable.Contains(world.Versions[package.Version].Version))
+            {
+                throw new CommandException(Errno.InputOutput, "the download has failed");
+            }
+
             ProbeWrite(FolderOf(package.Sha256, module));
             await Cache.EnsureAsync(module, package, store, cancellationToken);
         }

@@ -17,7 +17,11 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
 
     public JobHistory Jobs { get; } = new(world);
 
-    public DataHistory Data { get; } = new(world);
+    /// <summary>The messages of the cluster log.</summary>
+    public List<string> ClusterLog { get; } = [];
+
+    /// <summary>An operator has started code on data of another version, so what it reads from that data means nothing.</summary>
+    public bool HasForcedData { get; set; }
 
     public TimeSpan LastScheduleRun { get; private set; }
 
@@ -67,12 +71,12 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
     public void Acknowledged(SimulatedRunner run, int number)
     {
         Count("writes");
-        Require(number > _acknowledged.GetValueOrDefault(run.Code.Name), "an acknowledged write is lost", run);
+        Require(HasForcedData || number > _acknowledged.GetValueOrDefault(run.Code.Name), "an acknowledged write is lost", run);
         _acknowledged[run.Code.Name] = number;
     }
 
-    /// <summary>An operator has replaced the module's data with data that has this count.</summary>
-    public void Replaced(string module, int number) => _acknowledged[module] = number;
+    /// <summary>The host has changed the module's keys, and so perhaps its count. The operator's model judges that change.</summary>
+    public void Replaced(string module) => _acknowledged.Remove(module);
 
     public void RanSchedule(SimulatedRunner run, double due)
     {

@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Simulation.Model;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -17,6 +18,9 @@ internal sealed class Manager(World world, string name) : IRuntime
     public Disk Disk { get; } = new(world);
 
     public Term? Term { get; private set; }
+
+    /// <summary>The options in this manager's own section, which override those of the section <c>mgr</c>.</summary>
+    public Dictionary<string, string> OwnOptions { get; } = [];
 
     public TimeSpan? YieldedAt { get; set; }
 
@@ -37,18 +41,20 @@ internal sealed class Manager(World world, string name) : IRuntime
 
     public async Task<IRunner> StartAsync(RunnerStart start, CancellationToken cancellationToken)
     {
+        var isViewBehind = Term!.View.IsBehind;
         await world.DelayUpToAsync(0.2).WaitAsync(cancellationToken);
         if (world.Versions[start.Plugin.Version].Has(Traits.WritesFileWhileLoading))
         {
             Disk.ProbeWrite(start.Plugin.Folder);
         }
 
-        return new SimulatedRunner(world, Term!, start);
+        return new SimulatedRunner(world, Term, start) { WasLoadedOnOldView = isViewBehind };
     }
 
     private async Task RunTermAsync(string stateDirectory)
     {
         var term = new Term(world, this);
+        world.Monitors.Changed += term.View.Receive;
         await using (var services = Compose(term, stateDirectory))
         {
             term.Host = services.GetRequiredService<ModuleHost>();
@@ -64,6 +70,8 @@ internal sealed class Manager(World world, string name) : IRuntime
             term.Host.IsFailingOver = await term.Ended;
             world.History.Require(!term.Host.Running.IsFaulted, "the host has an internal error", term.Host.Running.Exception);
         }
+
+        world.Monitors.Changed -= term.View.Receive;
 
         // The trial load of an upgrade belongs to its command, which ends once that run has exited.
         await Task.WhenAny(Task.WhenAll(term.Commands), world.Time.DelayAsync(5));
@@ -87,6 +95,7 @@ internal sealed class Manager(World world, string name) : IRuntime
 
             // A quarter of the real number of idle turns, which are most of a seed's cost.
             AccountInterval = TimeSpan.FromSeconds(1),
+            MaxStoreCopyBytes = Data.MaxCopyBytes,
             StallClock = world.Time,
         };
         return new ServiceCollection().AddModuleHost()

@@ -3,6 +3,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Simulation.Model;
 using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Simulation;
@@ -12,6 +13,7 @@ internal sealed class Monitors(World world)
 {
     /// <summary>The keys outside <c>mgr/</c>, which no manager caches.</summary>
     private readonly SortedDictionary<string, byte[]> _chunks = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TimeSpan> _lastChanges = [];
     private Task _lastCommit = Task.CompletedTask;
     private uint _epoch;
 
@@ -28,6 +30,20 @@ internal sealed class Monitors(World world)
     public ImmutableSortedSet<string> Enabled { get; private set; } = [];
 
     public Term? Active { get; private set; }
+
+    /// <summary>Like ceph-mon, they commit a write of a manager that has been replaced since it sent it.</summary>
+    public bool AcceptsLateWrites { get; set; }
+
+    /// <summary>The number of changes of keys and options.</summary>
+    public long Commits { get; private set; }
+
+    /// <summary>The last commit that a manager has had a reply for. Its successor begins with at least that one.</summary>
+    public long Acknowledged { get; set; }
+
+    public string KeysOf(string module) => Data.Describe(Store.Below(StoreKey.PrefixOf(module)));
+
+    /// <summary>When a key or an option with the module's name in it last changed.</summary>
+    public TimeSpan LastChangeOf(string module) => _lastChanges.GetValueOrDefault(module);
 
     /// <summary>Changes are applied in order. One that was sent is applied even if its sender has stopped waiting.</summary>
     public Task CommitAsync(Action change)
@@ -47,7 +63,7 @@ internal sealed class Monitors(World world)
     {
         var module = key.StartsWith(PackageRecords.ModulePrefix, StringComparison.Ordinal) ? key.Split('/')[^1] : null;
         var old = module is null ? null : FindInstallation(module);
-        world.History.Data.Observe(key, value);
+        NoteCommit(key);
         Store = Store.With(key, value);
         if (module is not null && FindInstallation(module) is { } record)
         {
@@ -61,6 +77,7 @@ internal sealed class Monitors(World world)
     public void SetOption(string key, string? value)
     {
         world.History.Note($"the option {key} is {value ?? "reset"}");
+        NoteCommit(key);
         Options = Options.With(key, value);
         Changed?.Invoke(new BackendEvent.OptionsChanged([key]));
     }
@@ -70,9 +87,11 @@ internal sealed class Monitors(World world)
         switch (prefix)
         {
             case "config-key set":
+                NoteChange(key);
                 _chunks[key] = input.ToArray();
                 return CommandResult.Done;
             case "config-key rm":
+                NoteChange(key);
                 _chunks.Remove(key);
                 return CommandResult.Done;
             case "config-key get":
@@ -133,5 +152,19 @@ internal sealed class Monitors(World world)
     {
         var json = world.Storage.IsDown ? """{"checks": {"PG_AVAILABILITY": {}}}""" : """{"checks": {}}""";
         Documents.Publish("health", JsonSerializer.SerializeToUtf8Bytes(new { json }));
+    }
+
+    private void NoteCommit(string key)
+    {
+        Commits++;
+        NoteChange(key);
+    }
+
+    private void NoteChange(string key)
+    {
+        foreach (var module in key.Split('/').Where(world.Models.ContainsKey))
+        {
+            _lastChanges[module] = world.Time.Now;
+        }
     }
 }

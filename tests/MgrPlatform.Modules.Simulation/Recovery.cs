@@ -36,12 +36,7 @@ internal sealed class Recovery(World world)
             await CheckModulesAsync(term, obstacles);
         }
 
-        foreach (var (what, reply) in world.Operator.Requests)
-        {
-            History.Require(reply.IsCompletedSuccessfully, "a call does not end", $"{what} {reply.Exception}");
-        }
-
-        world.Operator.Requests.Clear();
+        world.Operator.RequireReplies();
     }
 
     /// <summary>The storage blocks while health shows nothing. To the host, that is a constructor that hangs by its own fault.</summary>

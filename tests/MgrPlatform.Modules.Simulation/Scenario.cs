@@ -1,3 +1,5 @@
+using MgrPlatform.Modules.Simulation.Model;
+
 namespace MgrPlatform.Modules.Simulation;
 
 /// <summary>The random transitions of one seed, in rounds that each end with a <see cref="Recovery"/>.</summary>
@@ -29,6 +31,7 @@ internal sealed class Scenario(World world)
         PublishDefective,
         RollBack,
         TransferData,
+        Purge,
         Reload,
         Toggle,
         InterruptUpgrade,
@@ -52,7 +55,7 @@ internal sealed class Scenario(World world)
             world.Monitors.SetEnabled(code.Name, isEnabled: true);
         }
 
-        var managers = Task.WhenAll(world.Managers.Select(static manager => manager.RunAsync()));
+        world.StartManagers();
 
         // A client that has waited for a module calls it at the moment at which it is reported as running.
         var first = world.Monitors.Active!;
@@ -77,6 +80,11 @@ internal sealed class Scenario(World world)
         {
             await RunRoundAsync();
             await new Recovery(world).CheckAsync();
+            foreach (var module in world.Models.Keys)
+            {
+                await new Inspector(world, module).SettleAsync();
+                world.Disturb();
+            }
         }
 
         if (world.OneIn(4))
@@ -91,15 +99,6 @@ internal sealed class Scenario(World world)
 
         await world.JobOperator.CheckCompletionAsync();
         await new Recovery(world).CheckPendingWriteAsync(Recovery.IndependentModule);
-        foreach (var manager in world.Managers)
-        {
-            manager.IsFinished = true;
-            manager.Term?.End(isFailover: false);
-        }
-
-        await world.Time.AdvanceAsync(60);
-        world.History.Require(managers.IsCompletedSuccessfully, "a host does not stop", managers.Exception);
-        Directory.Delete(world.Scratch, recursive: true);
     }
 
     /// <summary>A round has only some kinds and mostly one module, so that its transitions overlap instead of hiding each other.</summary>
@@ -110,6 +109,7 @@ internal sealed class Scenario(World world)
         // An upgrade with a migration has the most states.
         var favorite = world.OneIn(3) ? Array.Find(Modules, static code => code.Name == "versioned")! : world.AnyOf(Modules);
         world.RunsMisbehave = true;
+        world.Disturb();
         for (var done = 0; done < TransitionsPerRound;)
         {
             var code = world.Wanted[(world.OneIn(3) ? world.AnyOf(Modules) : favorite).Name];
@@ -164,10 +164,13 @@ internal sealed class Scenario(World world)
                 world.Operator.Publish(code.NextDefective(world));
                 return true;
             case Kind.RollBack when mayChange && code.Has(Traits.Package):
-                world.Operator.RollBack(code.Name, restoresData: world.OneIn(2));
+                _ = world.Operator.SendAsync(new Order.Rollback(code.Name) { RestoresData = world.OneIn(2) });
                 return true;
             case Kind.TransferData when mayChange && code.Has(Traits.MigratesStore):
                 world.Operator.TransferData(code.Name);
+                return true;
+            case Kind.Purge when mayChange && code.Has(Traits.MigratesStore):
+                _ = world.Operator.PurgeAsync(code.Name);
                 return true;
             case Kind.InterruptUpgrade when mayChange && monitors.Enabled.Contains(code.Name):
                 world.Operator.Publish(code.Next(world));

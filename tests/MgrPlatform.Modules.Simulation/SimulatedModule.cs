@@ -96,9 +96,14 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                 CheckData();
                 run.StartedAt = world.Time.Now;
                 break;
-            case "shutdown" when parameters.GetProperty("reason").GetString() == "disable":
-                world.History.Count("shutdowns for disable");
-                world.History.Require(run.IsDisabledByOperator, "the reason is 'disable' without an operator", run);
+            case "shutdown":
+                run.ShutdownReason = parameters.GetProperty("reason").GetString();
+                if (run.ShutdownReason == "disable")
+                {
+                    world.History.Count("shutdowns for disable");
+                    world.History.Require(run.IsDisabledByOperator, "the reason is 'disable' without an operator", run);
+                }
+
                 break;
             default:
                 break;
@@ -116,6 +121,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             case "migrate_store":
                 run.IsMigrating = true;
                 await MigrateAsync();
+                world.Models[Code.Name].Migrated(run);
                 break;
             case "import_state":
                 world.History.Count("hand-overs");
@@ -161,7 +167,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
     private void CheckOptions()
     {
         var (wanted, current) = (Code.Option, _options.GetValueOrDefault(Code.OptionName));
-        var isRight = _optionAtLoad == wanted && current == wanted;
+        var isRight = world.Operator.MayHaveOption(Code, _optionAtLoad) && world.Operator.MayHaveOption(Code, current);
         var detail = $"{run} needs '{wanted}', has loaded with '{_optionAtLoad}' and has '{current}'";
         world.History.Require(isRight || !run.Term.IsActive, "code runs with the options of another version", detail);
     }
@@ -172,7 +178,8 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
         {
             var newer = _store.Keys.FirstOrDefault(key => key.Split('.') is [_, var layout, ..] && Parse(layout) > Layout);
             var isRight = (Read("layout") ?? 1) == Layout && newer is null;
-            world.History.Require(isRight, "code starts on the data of another version", $"{run} {newer}");
+            world.History.Require(isRight || world.History.HasForcedData, "code starts on the data of another version", $"{run} {newer}");
+            world.Models[Code.Name].Started(run, world.Monitors.KeysOf(Code.Name));
         }
     }
 
@@ -225,8 +232,8 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             await ConvertAsync();
         }
 
-        // From level 0.9, a write before the migration is an error.
-        if (Code.WritesWhileLoading && (Code.HasReleasedLevel || !world.Upgrades.IsMigrationDue(Code)))
+        // From level 0.9, a write before the migration is an error. See the README for the limit of a lagging view.
+        if (Code.WritesWhileLoading && !run.WasLoadedOnOldView && (Code.HasReleasedLevel || !world.Upgrades.IsMigrationDue(Code)))
         {
             await WriteAsync("loaded", Code.Version);
             world.History.Count("writes of constructors");

@@ -40,6 +40,9 @@ internal sealed class SimulatedRunner : IRunner
     /// <summary>Its constructor has not returned yet.</summary>
     public bool IsLoading { get; set; } = true;
 
+    /// <summary>The host has chosen this code while a commit was still on its way to this manager.</summary>
+    public bool WasLoadedOnOldView { get; init; }
+
     /// <summary>It has started on a disk on which its <c>serve</c> fails.</summary>
     public bool WillFailInServe { get; set; }
 
@@ -58,6 +61,8 @@ internal sealed class SimulatedRunner : IRunner
     public bool HasStarted => StartedAt is not null;
 
     public bool HasActed { get; set; }
+
+    public string? ShutdownReason { get; set; }
 
     public bool IsDisabledByOperator { get; set; }
 
@@ -117,12 +122,14 @@ internal sealed class SimulatedRunner : IRunner
 
     public void Crash()
     {
+        _world.Disturb();
         Term.OwnFaults.Add(Code.Name);
         Kill("it crashed");
     }
 
     public void Hang()
     {
+        _world.Disturb();
         Term.OwnFaults.Add(Code.Name);
         Hangs = true;
     }
@@ -176,22 +183,35 @@ internal sealed class SimulatedRunner : IRunner
 
     private async Task<object> HandleAsync(string method, JsonElement parameters)
     {
+        var name = method == "initialize" && parameters.GetProperty("describe").GetBoolean() ? "describe" : method;
         if (method != "ping")
         {
             _world.History.Note($"  {this}: {method}");
             _module.CheckRequest(method, parameters);
+            await PassAsync(name);
             await MisbehaveAsync();
         }
 
         await (Hangs ? Ended : Task.CompletedTask);
         try
         {
-            return Ended.IsCompleted ? new { } : await _module.HandleAsync(method, parameters);
+            var response = Ended.IsCompleted ? new { } : await _module.HandleAsync(method, parameters);
+            await (method == "ping" ? Task.CompletedTask : PassAsync($"{name} done"));
+            return response;
         }
         catch (Exception error) when (error is not (ModuleCallException or OperationCanceledException))
         {
             _world.History.Require(false, "a call to the host has an internal error", error);
             throw;
+        }
+    }
+
+    private async Task PassAsync(string name)
+    {
+        if (!await _world.Breakpoints.PassAsync($"mgr.{Term.Manager.Name}: {Code.Name} {Code.Version} {name}"))
+        {
+            Crash();
+            await Ended;
         }
     }
 

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
 using MgrPlatform.Modules.Backend;
@@ -17,18 +18,24 @@ namespace MgrPlatform.Modules.Simulation;
 
 /// <summary>The cluster as one module host sees it, first as a standby and then as the active manager.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, so there is nothing to dispose.")]
-internal sealed class Term(World world, Manager manager) : IModuleBackend
+internal sealed partial class Term(World world, Manager manager) : IModuleBackend
 {
     public static readonly TimeSpan YieldInterval = TimeSpan.FromMinutes(10);
 
     private const string Replaced = "this manager is no longer active";
+    private const string Failed = "the monitors have returned an error";
 
     private readonly TaskCompletionSource<bool> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _ending = new();
+
+    /// <summary>As in a real manager, the writes of one key are sent one at a time.</summary>
+    private readonly Dictionary<string, Task> _lastWrites = [];
     private uint _epoch;
     private bool _isYielding;
 
     public Manager Manager => manager;
+
+    public View View { get; } = new(world);
 
     public Ports Ports => field ??= new Ports(world, this);
 
@@ -71,9 +78,10 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
 
     public ImmutableSortedSet<string> EnabledModules => world.Monitors.Enabled;
 
-    public KeySnapshot Store => world.Monitors.Store;
+    public KeySnapshot Store => View.Store;
 
-    public KeySnapshot Options => world.Monitors.Options;
+    public KeySnapshot Options =>
+        manager.OwnOptions.Aggregate(View.Options, static (options, own) => options.With(own.Key, own.Value));
 
     public IReadOnlyCollection<DaemonState> Daemons => [];
 
@@ -90,6 +98,7 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
         _epoch = epoch;
         world.History.Note($"mgr.{manager.Name} is active");
         ActiveSince = world.Time.Now;
+        View.CatchUp(world.Monitors.Acknowledged);
         Host.StartAsync(CancellationToken.None);
     }
 
@@ -102,8 +111,22 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
             _isYielding = false;
         }
 
+        if (ActiveSince is not null && !IsEnding)
+        {
+            world.Disturb();
+            world.Models.Values.ToList().ForEach(static model => model.NoteEviction());
+        }
+
         _ended.TrySetResult(isFailover);
         _ = _ending.CancelAsync();
+    }
+
+    /// <param name="id">It is the same when a client resends the command.</param>
+    public Task<CommandResult> ExecuteAsync(
+        JsonObject command, byte[]? input = null, string? id = null, CancellationToken cancellationToken = default)
+    {
+        var request = new CommandRequest(JsonNode.Parse(command.ToJsonString())!.AsObject(), input, CommandCaller.Local) { Id = id };
+        return Host.ExecuteAsync(request, cancellationToken);
     }
 
     public void NoteStatus(ModuleStatus status)
@@ -130,18 +153,20 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
             world.History.Require(serving is null, "the host changes the data of a module that is serving", serving);
         }
 
-        return CommitAsync(() =>
+        return WriteAsync(value is null ? "rm" : "set", key, () =>
         {
             world.History.Note($"    committed {key}{(world.Wanted.ContainsKey(module) ? $" = {value}" : "")}");
+            var model = world.Models.GetValueOrDefault(module);
+            var before = model is null ? "" : world.Monitors.KeysOf(module);
             run?.StoredWrites.Add((key, value));
             world.Monitors.Set(key, value);
             if (run is not null)
             {
-                world.History.Data.NoteWrite(run.Code);
+                model?.Wrote(run, before, world.Monitors.KeysOf(module));
             }
-            else if (world.Operator.IsPurging(module))
+            else if (model is not null || world.Operator.IsPurging(module))
             {
-                world.History.Replaced(module, 0);
+                world.History.Replaced(module);
             }
 
             if (world.CrashesAfterJobWrite && key.StartsWith(JobStore.Prefix, StringComparison.Ordinal))
@@ -154,7 +179,7 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
     }
 
     public Task SetOptionAsync(string key, string? value, CancellationToken cancellationToken) =>
-        CommitAsync(() => world.Monitors.SetOption(key, value)).WaitAsync(cancellationToken);
+        WriteAsync("config", key, () => world.Monitors.SetOption(key, value)).WaitAsync(cancellationToken);
 
     public async Task<CommandResult> SendCommandAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
@@ -167,14 +192,16 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
         }
 
         var result = CommandResult.Done;
-        await world.Monitors.CommitAsync(() => result = Execute(command, input)).WaitAsync(cancellationToken);
-        return result;
+        var prefix = (string)command["prefix"]!;
+        var name = prefix.StartsWith("config-key", StringComparison.Ordinal) ? $"{prefix} {command["key"]}".TrimEnd() : prefix;
+        var isAnswered = await RequestAsync(name, () => result = Execute(command, input)).WaitAsync(cancellationToken);
+        return isAnswered ? result : CommandResult.Failure(Errno.TryAgain, Failed);
     }
 
     public IDisposable Subscribe(Action<BackendEvent> handler)
     {
-        world.Monitors.Changed += handler;
-        return new Lease(() => world.Monitors.Changed -= handler);
+        View.Changed += handler;
+        return new Lease(() => View.Changed -= handler);
     }
 
     public void ReportModules(ImmutableArray<ModuleReport> modules)
@@ -190,13 +217,21 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
 
     public async Task<KeySnapshot> ReadStoreAsync(string prefix, CancellationToken cancellationToken)
     {
-        await world.Monitors.CommitAsync(static () => { }).WaitAsync(cancellationToken);
-        return Store;
+        var store = KeySnapshot.Empty;
+        return await RequestAsync($"read {prefix}", () => store = world.Monitors.Store).WaitAsync(cancellationToken)
+            ? KeySnapshot.Of(store.Below(prefix).Select(pair => KeyValuePair.Create(prefix + pair.Key, pair.Value)))
+            : throw new ModuleCallException(-Errno.TryAgain, Failed);
     }
+
+    public async Task<KeySnapshot> ReadOwnOptionsAsync(CancellationToken cancellationToken) =>
+        await RequestAsync("config get", static () => { }).WaitAsync(cancellationToken)
+            ? KeySnapshot.Of(manager.OwnOptions)
+            : throw new ModuleCallException(-Errno.TryAgain, Failed);
 
     public async Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken)
     {
         await world.Monitors.CommitAsync(static () => { }).WaitAsync(cancellationToken);
+        View.CatchUp(world.Monitors.Commits);
         return IsActive ? _epoch : null;
     }
 
@@ -207,7 +242,12 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
     public void WriteClusterLog(ClusterLogEntry entry)
     {
         world.History.Note($"    {entry}");
+        world.History.ClusterLog.Add(entry.Message);
         _isYielding |= entry.Message.Contains("fails over to a standby", StringComparison.Ordinal);
+        if (Eviction().Match(entry.Message) is { Success: true } eviction)
+        {
+            world.Models.GetValueOrDefault(eviction.Groups["module"].Value)?.NoteEviction();
+        }
     }
 
     public void UpdateProgress(ProgressEvent progress)
@@ -230,15 +270,57 @@ internal sealed class Term(World world, Manager manager) : IModuleBackend
     {
     }
 
-    private Task CommitAsync(Action change) => world.Monitors.CommitAsync(() =>
+    [GeneratedRegex(@"^Module (?<module>\w+): .*\bcopy\b.*\b(deleted|evicted)\b")]
+    private static partial Regex Eviction();
+
+    private Task WriteAsync(string verb, string key, Action change)
     {
-        if (WasReplaced)
+        return _lastWrites[key] = WriteAfterAsync(_lastWrites.GetValueOrDefault(key, Task.CompletedTask));
+
+        async Task WriteAfterAsync(Task previous)
         {
-            throw new ModuleCallException(-Errno.Stale, Replaced);
+            await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var wasActive = !WasReplaced;
+            var isAnswered = await RequestAsync($"{verb} {key}", () =>
+            {
+                if (!WasReplaced || (wasActive && world.Monitors.AcceptsLateWrites))
+                {
+                    change();
+                }
+            });
+            if (WasReplaced || !isAnswered)
+            {
+                throw WasReplaced ? new ModuleCallException(-Errno.Stale, Replaced) : new ModuleCallException(-Errno.TryAgain, Failed);
+            }
+        }
+    }
+
+    /// <summary>One round trip to the monitors. The reply arrives after all commits that precede it.</summary>
+    /// <returns>False if it has failed, before or after its effect.</returns>
+    private async Task<bool> RequestAsync(string name, Action effect)
+    {
+        var isAnswered = await world.Breakpoints.PassAsync($"mgr.{manager.Name}: {name}");
+        if (isAnswered)
+        {
+            var commit = 0L;
+            await world.Monitors.CommitAsync(() =>
+            {
+                effect();
+                commit = world.Monitors.Commits;
+            });
+            isAnswered = await world.Breakpoints.PassAsync($"mgr.{manager.Name}: {name} done");
+            View.CatchUp(commit);
+            world.Monitors.Acknowledged = IsActive ? Math.Max(commit, world.Monitors.Acknowledged) : world.Monitors.Acknowledged;
         }
 
-        change();
-    });
+        if (!isAnswered)
+        {
+            world.History.Count("failed requests to the monitors");
+            world.Models.Values.ToList().ForEach(static model => model.NoteFailedWrite());
+        }
+
+        return isAnswered;
+    }
 
     private CommandResult Execute(JsonObject command, ReadOnlyMemory<byte> input)
     {

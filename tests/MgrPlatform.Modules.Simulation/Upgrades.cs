@@ -55,7 +55,6 @@ internal sealed class Upgrades(World world)
         if (old?.Watch is not null && record.Watch is null)
         {
             CheckWatchResult(code, isKept: old.Current.Version == record.Current.Version);
-            CheckUndoneMigration(world.Versions[old.Current.Version], code);
         }
     }
 
@@ -74,7 +73,7 @@ internal sealed class Upgrades(World world)
         var code = world.Wanted[module];
         var option = world.Monitors.Options.GetValueOrDefault(StoreKey.Of(module, Code.OptionName));
         var version = StoreVersionRecord.Records.Find(world.Monitors.Store, module).Value?.Version ?? 1;
-        var isWhole = option == code.Option && version == code.StoreVersion && !IsMigrationDue(code);
+        var isWhole = world.Operator.MayHaveOption(code, option) && version == code.StoreVersion && !IsMigrationDue(code);
         var detail = $"{module} {code.Version} has the option '{option}' and data of version {version}";
         world.History.Require(isWhole, "code, options and data are not all old or all new", detail);
     }
@@ -85,22 +84,8 @@ internal sealed class Upgrades(World world)
         if (isKept && !_untested.Contains(code.Name))
         {
             world.History.Require(!code.IsBroken, "a watched upgrade keeps code that does not load", code.Version);
-            var from = StoreVersionRecord.Records.Find(world.Monitors.Store, code.Name).Value?.MigratingFrom;
-            var mayStay = code.HasReleasedLevel && from is not null;
-            world.History.Require(
-                !IsMigrationDue(code) || mayStay, "a failed migration leaves the module down", $"{code.Name} {code.Version}");
-        }
-    }
-
-    private void CheckUndoneMigration(Code watched, Code next)
-    {
-        var record = StoreVersionRecord.Records.Find(world.Monitors.Store, watched.Name).Value;
-        if (watched.HasReleasedLevel && record is { MigratingFrom: not null }
-            && record.Version == watched.StoreVersion && !world.Operator.IsRollingBack(watched.Name))
-        {
-            world.History.Count("failed migrations at a released level");
-            world.History.Require(
-                next.StoreVersion >= record.Version, "a migration at a released level is undone", watched.Version);
+            var isRight = !IsMigrationDue(code) || world.Models[code.Name].MayKeepFailedMigration();
+            world.History.Require(isRight, "a failed migration leaves the module down", $"{code.Name} {code.Version}");
         }
     }
 }

@@ -42,6 +42,19 @@ internal sealed class VirtualTime : TimeProvider
         Now = end;
     }
 
+    /// <returns>False if the condition is still false after that time.</returns>
+    public async Task<bool> AdvanceUntilAsync(Func<bool> condition, double seconds)
+    {
+        var end = Now + TimeSpan.FromSeconds(seconds);
+        await RunTasksAsync();
+        while (!condition() && Now < end)
+        {
+            await AdvanceAsync(0.02);
+        }
+
+        return condition();
+    }
+
     private static async ValueTask RunTasksAsync()
     {
         for (var turn = 0; ThreadPool.PendingWorkItemCount > 0; turn++)

@@ -1,13 +1,18 @@
+using MgrPlatform.Modules.Simulation.Model;
+
 namespace MgrPlatform.Modules.Simulation;
 
 /// <summary>Everything that exists for one seed.</summary>
 internal sealed class World
 {
-    public World(int seed, SortedDictionary<string, int> events, TextWriter? trace)
+    private Task _managers = Task.CompletedTask;
+
+    public World(int seed, SortedDictionary<string, int> events, TextWriter? trace, bool isSidecar)
     {
         Random = new Random(seed);
-        IsSidecar = seed % 4 == 0;
+        IsSidecar = isSidecar;
         History = new History(this, events, trace);
+        Breakpoints = new Breakpoints(this);
         Monitors = new Monitors(this);
         Upgrades = new Upgrades(this);
         Operator = new Operator(this);
@@ -24,6 +29,8 @@ internal sealed class World
 
     public History History { get; }
 
+    public Breakpoints Breakpoints { get; }
+
     public Monitors Monitors { get; }
 
     public Upgrades Upgrades { get; }
@@ -32,7 +39,7 @@ internal sealed class World
 
     public JobOperator JobOperator { get; }
 
-    /// <summary>A directory for the managers' real files. The scenario deletes it.</summary>
+    /// <summary>A directory for the managers' real files. <see cref="StopAsync"/> deletes it.</summary>
     public string Scratch { get; } = Directory.CreateTempSubdirectory("module-simulation-").FullName;
 
     public Outage Storage { get; } = new();
@@ -45,6 +52,12 @@ internal sealed class World
     /// <summary>The version that each module should run. That of a package is the one in its record.</summary>
     public SortedDictionary<string, Code> Wanted { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The models of the modules that migrate their store.</summary>
+    public SortedDictionary<string, OperatorModel> Models { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The seconds until a manager learns of a commit, unless a reply of the monitors brings it earlier.</summary>
+    public double ViewLag { get; set; }
+
     /// <summary>The runs whose process has not exited.</summary>
     public List<SimulatedRunner> Runners { get; } = [];
 
@@ -53,6 +66,30 @@ internal sealed class World
 
     /// <summary>The active manager crashes after its next write of a job's record.</summary>
     public bool CrashesAfterJobWrite { get; set; }
+
+    public void StartManagers() => _managers = Task.WhenAll(Managers.Select(static manager => manager.RunAsync()));
+
+    public async Task StopAsync()
+    {
+        foreach (var manager in Managers)
+        {
+            manager.IsFinished = true;
+            manager.Term?.End(isFailover: false);
+        }
+
+        await Time.AdvanceUntilAsync(() => _managers.IsCompleted, seconds: 60);
+        History.Require(_managers.IsCompletedSuccessfully, "a host does not stop", _managers.Exception);
+        Directory.Delete(Scratch, recursive: true);
+    }
+
+    /// <summary>After a fault, a command may fail and an upgrade may be undone, although the code works.</summary>
+    public void Disturb()
+    {
+        foreach (var model in Models.Values)
+        {
+            model.Disturb();
+        }
+    }
 
     public bool OneIn(int count) => Random.Next(count) == 0;
 

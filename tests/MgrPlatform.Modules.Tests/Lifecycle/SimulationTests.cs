@@ -11,18 +11,35 @@ public sealed class SimulationTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_life_cycle_keeps_its_promises_in_2000_transitions()
-    {
-        var output = await SimulateAsync("1", "20");
+    public async Task Every_scripted_order_of_events_passes() =>
+        Assert.EndsWith("scripts, of which 0 failed\n", await SimulateAsync("--scripts"), StringComparison.Ordinal);
 
-        Assert.EndsWith("2000 transitions in 20 seeds, of which 0 failed\n", output, StringComparison.Ordinal);
+    [Fact]
+    public async Task Package_commands_leave_what_an_operator_expects_in_200_episodes()
+    {
+        var output = await SimulateAsync("1", "20", "--data");
+
+        Assert.EndsWith("200 episodes in 20 seeds, of which 0 failed\n", output, StringComparison.Ordinal);
+        string[] cases =
+        [
+            "automatic restores", "requested restores", "imports", "purges of migrated data", "evictions", "failed migrations",
+            "failed requests to the monitors", "stops at an event", "unnoticed failovers",
+        ];
+        Assert.All(cases, reached => Assert.Contains(reached, output, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_life_cycle_keeps_its_promises_in_800_transitions()
+    {
+        var output = await SimulateAsync("1", "8");
+
+        Assert.EndsWith("800 transitions in 8 seeds, of which 0 failed\n", output, StringComparison.Ordinal);
         string[] cases =
         [
             "commands of constructors", "writes of constructors", "changes of constructors at a released level", "hand-overs",
             "deferred writes", "shutdowns for disable", "unexplained hangs", "failures in serve", "yields", "unnoticed failovers",
             "kept ports", "starts of code that binds by itself",
             "quick migrations", "slow migrations", "failed migrations", "kept upgrades", "undone upgrades", "successful waits",
-            "automatic restores", "requested restores", "imports", "failed migrations at a released level",
             "runs of schedules", "finished jobs", "crashes after a job's write", "restarts of a job during its step",
             "steps that observe mode has held back", "purges during a step", "upgrades refused for a job",
         ];
@@ -30,26 +47,10 @@ public sealed class SimulationTests
     }
 
     [Theory]
-    [InlineData("26")] // A manager that cannot fetch a package runs the previous one after its options were changed.
-    [InlineData("28")] // A manager gets an upgrade before it has scanned the installed package, which has an unfinished job.
-    [InlineData("58")] // A command for a job arrives during a purge.
-    [InlineData("1240033")] // A module fails while 'module wait' waits for the monitors.
-    [InlineData("1240176")] // An upgrade fails on imported data that was partly migrated, and so has no copy yet.
-    [InlineData("1242008")] // A command writes while the watch decides to restore the copy.
-    [InlineData("1242053")] // An older package is installed just before a migration begins, and then the manager fails over.
-    [InlineData("1300083")] // A standby becomes active while its warm run saves old state in 'shutdown'.
-    [InlineData("1301109")] // A manager with a bad disk decides to fail over during a long monitor outage.
-    [InlineData("1302254")] // The watch decides to roll back just as the failed version begins its migration.
-    [InlineData("1310011")] // A migration finishes while a command prepares to restore the copy from before it.
-    [InlineData("1312194")] // A manager that cannot fetch a package has only the previous one, whose store version is higher.
-    [InlineData("1313067")] // A manager crashes between its decision to fail over and the request.
-    [InlineData("1313111")] // A run that has not opened yet writes while the restore of a copy waits for the monitors.
-    public async Task A_seed_with_a_rare_order_of_events_passes(string seed) =>
-        Assert.EndsWith("of which 0 failed\n", await SimulateAsync(seed, "1"), StringComparison.Ordinal);
-
-    [Fact]
-    public async Task A_seed_repeats_exactly() =>
-        Assert.Equal(await SimulateAsync("1", "2", "--trace"), await SimulateAsync("1", "2", "--trace"));
+    [InlineData("1", "1", "--trace")]
+    [InlineData("1", "4", "--data", "--trace")]
+    public async Task A_seed_repeats_exactly(params string[] arguments) =>
+        Assert.Equal(await SimulateAsync(arguments), await SimulateAsync(arguments));
 
     [Fact]
     [Trait("matrix", "full")]
@@ -58,8 +59,8 @@ public sealed class SimulationTests
         var chosen = Environment.GetEnvironmentVariable("MGRP_SEED");
         var first = chosen is null ? Random.Shared.Next(1_000_000) : int.Parse(chosen, CultureInfo.InvariantCulture);
 
-        // Each process has one thread, and 500 seeds take about 25 minutes.
-        var outputs = await Task.WhenAll(SimulateAsync($"{first}", "500"), SimulateAsync($"{first + 500}", "500"));
+        // Each process has one thread.
+        var outputs = await Task.WhenAll(SimulateAsync($"{first}", "500"), SimulateAsync($"{first}", "5000", "--data"));
 
         Assert.All(outputs, static output => Assert.EndsWith("of which 0 failed\n", output, StringComparison.Ordinal));
     }

@@ -34,6 +34,25 @@ public sealed class ReplacedDataTests
     }
 
     [Fact]
+    public async Task A_removal_does_not_undo_a_migration()
+    {
+        await using var host = await PackageHost.StartAsync(prepare: static plugins => TestPackage.WriteFolder(plugins, "1.0.0"));
+        await host.RefusesAsync("module install", Second(host, Fails, "0.9"), "has not finished");
+
+        await host.RefusesAsync("module remove hello", null, "repeat the command with --force");
+    }
+
+    [Fact]
+    public void Leftovers_that_equal_a_needed_copy_are_needed_too()
+    {
+        var needed = new StoreCopy("1-a", Pieces: 1, "sum", StoreVersion: 2, Keys: 1, DateTimeOffset.UnixEpoch, "before an import");
+
+        var record = new StoreCopyRecord(StoreCopyRecord.CurrentFormat, [needed]).With(needed with { Upload = "2-b", IsLeftover = true });
+
+        Assert.False(Assert.Single(record.Copies).IsLeftover);
+    }
+
+    [Fact]
     public async Task Failed_upgrades_evict_their_own_copies_and_name_them()
     {
         await using var host = await StartAsync();

@@ -1,0 +1,20 @@
+namespace MgrPlatform.Modules.Simulation.Model;
+
+/// <summary>One transmission of a command to one manager.</summary>
+/// <param name="SeenVersion">What <c>module info</c> showed as installed just before it; null if that failed.</param>
+internal sealed record Attempt(Order Order, Term Term, int? SeenVersion)
+{
+    /// <summary>The upgrades whose clients were still waiting for this manager's reply.</summary>
+    public IReadOnlyList<Code> OpenUpgrades { get; set; } = [];
+
+    /// <summary>Another rollback was still in progress.</summary>
+    public bool FollowsRollback { get; set; }
+
+    /// <summary>Its place in <see cref="Expectation.Acted"/>.</summary>
+    public ulong Bit { get; set; }
+
+    public bool IsResent { get; set; }
+
+    /// <summary>A write to the monitors has failed meanwhile, so an error does not show whether it takes effect.</summary>
+    public bool HasMetFailure { get; set; }
+}

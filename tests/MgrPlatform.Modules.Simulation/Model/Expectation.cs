@@ -1,0 +1,216 @@
+namespace MgrPlatform.Modules.Simulation.Model;
+
+/// <summary>
+/// One module as the operators' manual describes it. Each method is one atomic step, and returns the states that may follow. It returns
+/// none if the step must be refused.
+/// </summary>
+internal sealed record Expectation
+{
+    public const int MaxCopies = 3;
+
+    public Package? Installed { get; init; }
+
+    public string? Option { get; init; }
+
+    public Data Data { get; init; } = Data.Empty;
+
+    /// <summary>Newest first. An evicted copy stays here until the operator next lists the copies.</summary>
+    public Copy? Copies { get; init; }
+
+    public LastMigration? Migration { get; init; }
+
+    /// <summary>The upgrade to the installed version can still be undone automatically.</summary>
+    public bool IsWatched { get; init; }
+
+    /// <summary>The version that an automatic undo has removed, if that was the last change of the version.</summary>
+    public Code? Undone { get; init; }
+
+    /// <summary>One bit for each open <see cref="Attempt"/> that has taken effect.</summary>
+    public ulong Acted { get; init; }
+
+    /// <summary>The bits of the imports that have taken effect, also before they were resent. A purge also deletes the manager's memory of them.</summary>
+    public ulong Imported { get; init; }
+
+    public IEnumerable<Copy> AllCopies
+    {
+        get
+        {
+            for (var copy = Copies; copy is not null; copy = copy.Older)
+            {
+                yield return copy;
+            }
+        }
+    }
+
+    public IEnumerable<Expectation> Apply(Attempt attempt) => attempt.Order switch
+    {
+        Order.Upgrade upgrade => Upgrade(upgrade),
+        Order.Rollback rollback => RollBack(rollback, attempt),
+        Order.Import import => Import(import, attempt),
+        _ => [this with { Option = null, Data = Data.Empty, Copies = null, Migration = null, Imported = 0 }],
+    };
+
+    /// <summary>The manager returns to the previous version by itself only if that loses nothing.</summary>
+    public IEnumerable<Expectation> Undo()
+    {
+        if (!IsWatched || Installed?.Previous is not { } previous)
+        {
+            return [];
+        }
+
+        var undone = WithPreviousOption() with { Installed = previous, IsWatched = false, Undone = Installed.Code };
+        if (Data.Version <= previous.Code.StoreVersion)
+        {
+            return [undone];
+        }
+
+        var isUntouched = Data.MigratingFrom is not null || Data.Keys == Migration?.Result;
+        return isUntouched && FindUndoCopy(previous.Code) is { } copy ? [undone.Restore(copy, keepsCopy: true, isLeftover: true)] : [];
+    }
+
+    /// <summary>The manager copies the data and raises its version before the first step of a migration.</summary>
+    public IEnumerable<Expectation> BeginMigration(Code code, bool keepsCopy)
+    {
+        var isDue = Data.Version < code.StoreVersion || (Data.Version == code.StoreVersion && Data.MigratingFrom is not null);
+        if (!isDue || Installed is null || Installed.Code.StoreVersion < code.StoreVersion)
+        {
+            return [];
+        }
+
+        // A repeated step finds partly migrated data, so the copy of the first attempt stays the one to return to.
+        var before = Data.MigratingFrom is null ? null : Migration?.Before;
+        var acceptsUndo = !code.HasReleasedLevel && (before is null || Migration!.AcceptsUndo);
+        var isCopied = keepsCopy && before is null && Data.Version < code.StoreVersion;
+        return
+        [
+            (isCopied ? Keep(Data, isRedundant: false) : this) with
+            {
+                Data = new Data(Data.Keys, code.StoreVersion, Data.MigratingFrom ?? Data.Version),
+                Migration = new LastMigration(isCopied ? Data : before, acceptsUndo),
+            },
+        ];
+    }
+
+    public Expectation FinishMigration() => this with
+    {
+        Data = Data with { MigratingFrom = null },
+        Migration = Migration is null ? null : Migration with { Result = Data.Keys },
+    };
+
+    public Expectation WithCopies(IEnumerable<Copy> copies) =>
+        this with { Copies = copies.Reverse().Aggregate((Copy?)null, static (older, copy) => copy with { Older = older }) };
+
+    public override string ToString() =>
+        $"version {Installed?.Code.Version} after {Installed?.Previous?.Code.Version}, option '{Option}', data {Data}";
+
+    private IEnumerable<Expectation> Upgrade(Order.Upgrade order)
+    {
+        var code = order.Code;
+        if (Installed?.Code == code)
+        {
+            return Option == code.Option ? [this] : [];
+        }
+
+        if (order.IsFirst != Installed is null)
+        {
+            return [];
+        }
+
+        var change = Option == code.Option ? null : new OptionChange(Option, code.Option);
+        var previous = Installed?.Previous is { } older ? Installed with { Previous = new Package(older.Code) } : Installed;
+        var upgraded = this with { Installed = new Package(code, previous, change), Option = code.Option };
+        return (upgraded with { IsWatched = true, Undone = null }).FitData(order);
+    }
+
+    private IEnumerable<Expectation> RollBack(Order.Rollback order, Attempt attempt)
+    {
+        if (Installed?.Previous is not { } previous)
+        {
+            return [];
+        }
+
+        var meant = order.From?.Version ?? attempt.SeenVersion ?? Installed.Code.Version;
+
+        // A rollback whose code does not load is taken back, but the sender may have seen its result.
+        meant = order.From is null && attempt.FollowsRollback && meant == previous.Code.Version ? Installed.Code.Version : meant;
+        var isOvertaken = order.From is null && Undone is not null && attempt.OpenUpgrades.Contains(Undone);
+        return meant != Installed.Code.Version || isOvertaken
+            ? []
+            : (WithPreviousOption() with { Installed = new Package(previous.Code), IsWatched = false, Undone = null }).FitData(order);
+    }
+
+    private IEnumerable<Expectation> Import(Order.Import order, Attempt attempt)
+    {
+        if ((Imported & attempt.Bit) != 0)
+        {
+            return [this]; // The client has resent it.
+        }
+
+        // A manager may not have scanned the newest version of a plugin directory yet.
+        var isTooNew = Installed?.Code is { } code && code.Has(Traits.Package) && code.StoreVersion < order.Data.Version;
+        return isTooNew ? [] : [Replace(order.Data, !order.SkipsCopy, isLeftover: false) with { Imported = Imported | attempt.Bit }];
+    }
+
+    private Expectation WithPreviousOption() =>
+        Installed?.Option is { } change && change.After == Option ? this with { Option = change.Before } : this;
+
+    /// <summary>Older code never gets newer data, unless the operator forces that.</summary>
+    private IEnumerable<Expectation> FitData(Order order)
+    {
+        var code = Installed!.Code;
+        if (Data.Version <= code.StoreVersion)
+        {
+            return [this];
+        }
+
+        var unwatched = this with { IsWatched = false };
+        var readable = AllCopies.Select(static copy => copy.Data).Where(data => data.Version <= code.StoreVersion)
+            .OrderBy(data => data.MigratingFrom is not null && data != Migration?.Before).ToList();
+        if (order.RestoresData && readable.Count > 0)
+        {
+            // With too many copies, the newest readable one may have been evicted.
+            var choices = AllCopies.Count() > MaxCopies ? readable : readable[..1];
+            return choices.Select(copy => unwatched.Restore(copy, !order.SkipsCopy, isLeftover: false));
+        }
+
+        if (order.IsForced)
+        {
+            var from = Data.MigratingFrom < code.StoreVersion ? Data.MigratingFrom : null;
+            return [this with { Data = new Data(Data.Keys, code.StoreVersion, from), Migration = null }];
+        }
+
+        return Data.MigratingFrom is not null && FindUndoCopy(code) is { } before
+            ? [unwatched.Restore(before, !order.SkipsCopy, isLeftover: true)]
+            : [];
+    }
+
+    private Data? FindUndoCopy(Code code) =>
+        Migration is { AcceptsUndo: true, Before: { } before } && before.Version <= code.StoreVersion ? before : null;
+
+    private Expectation Restore(Data restored, bool keepsCopy, bool isLeftover) =>
+        WithCopies(AllCopies.Select(copy => copy.Data == restored ? copy with { IsRedundant = true } : copy))
+            .Replace(restored, keepsCopy, isLeftover);
+
+    private Expectation Replace(Data wanted, bool keepsCopy, bool isLeftover)
+    {
+        var fits = !isLeftover || Data.Keys.Length <= Data.MaxCopyBytes;
+        var isWorthKeeping = keepsCopy && fits && Data.Keys.Length > 0 && Data.Keys != wanted.Keys;
+        return (isWorthKeeping ? Keep(Data, isLeftover) : this) with { Data = wanted, Migration = null };
+    }
+
+    private Expectation Keep(Data data, bool isRedundant) =>
+        WithCopies([new Copy(data, isRedundant), .. AllCopies.Where(copy => copy.Data != data)]);
+
+    /// <param name="Option">What the upgrade to it did to the option; null if it left it as it was.</param>
+    public sealed record Package(Code Code, Package? Previous = null, OptionChange? Option = null);
+
+    public sealed record OptionChange(string? Before, string? After);
+
+    /// <summary>A linked list, because states are compared by value.</summary>
+    /// <param name="IsRedundant">It has been restored, or has only the leftovers of a migration that was undone.</param>
+    public sealed record Copy(Data Data, bool IsRedundant, Copy? Older = null);
+
+    /// <param name="Before">Its copy; null if it has none.</param>
+    /// <param name="Result">The keys at its end.</param>
+    public sealed record LastMigration(Data? Before, bool AcceptsUndo, string? Result = null);
+}

@@ -1,0 +1,180 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Simulation.Model;
+using static MgrPlatform.Modules.Simulation.Scripts.Script;
+
+namespace MgrPlatform.Modules.Simulation.Scripts;
+
+/// <summary>Managers that lack a package, fail over or wait for the monitors, and modules with jobs.</summary>
+internal static class HostScripts
+{
+    public static IEnumerable<(string, Func<Script, Task>)> All =>
+    [
+        ("a manager that lacks the package runs the previous one with its own options", PreviousPackageAsync),
+        ("a previous package that has never run may migrate up to the installed store_version", UnusedPreviousPackageAsync),
+        ("a previous package does not migrate beyond the installed store_version", NewerPreviousPackageAsync),
+        ("a warm run of a package that the cluster has dropped does not start", DroppedPackageAsync),
+        ("a module fails while 'module wait' waits for the monitors", FailureDuringWaitAsync),
+        ("a standby becomes active while its warm run saves old state", WarmShutdownAsync),
+        ("a manager with a bad disk decides to fail over during a long monitor outage", YieldInOutageAsync),
+        ("a manager crashes between its decision to fail over and the request", CrashBeforeYieldAsync),
+        ("an upgrade keeps the code of a job that the manager has not loaded yet", UnscannedJobAsync),
+        ("a command for a job arrives during a purge", JobDuringPurgeAsync),
+    ];
+
+    private static async Task PreviousPackageAsync(Script s)
+    {
+        var (first, second) = (s.Version(), s.Version());
+        s.Standby.Disk.Unfetchable.Add(second.Version);
+        await s.InstallAsync(first, second);
+        s.FailOver(isFinal: true);
+        await s.UntilAsync(() => s.Serving?.Code == first, "the start of version 1");
+    }
+
+    private static async Task UnusedPreviousPackageAsync(Script s)
+    {
+        var (first, second, third) = (s.Version(), s.Version(storeVersion: 2), s.Version(storeVersion: 2));
+        s.Standby.Disk.Unfetchable.Add(third.Version);
+        await s.InstallAsync(first);
+        s.World.Operator.Disable(Module);
+        await s.SucceedAsync(new Order.Upgrade(second));
+        await s.SucceedAsync(new Order.Upgrade(third));
+        s.FailOver(isFinal: true);
+        s.World.Operator.Enable(Module);
+        await s.UntilAsync(() => s.Serving?.Code == second, "the start of version 2");
+    }
+
+    private static async Task NewerPreviousPackageAsync(Script s)
+    {
+        var (first, second, third) = (s.Version(), s.Version(storeVersion: 2), s.Version());
+        var disk = s.Standby.Disk;
+        disk.Unfetchable.Add(third.Version);
+        await s.InstallAsync(first, second);
+        await s.SucceedAsync(new Order.Upgrade(third) { RestoresData = true });
+        s.FailOver(isFinal: true);
+        await s.WaitAsync(60);
+        disk.Unfetchable.Clear();
+        await s.SettleAsync(third);
+    }
+
+    private static async Task DroppedPackageAsync(Script s)
+    {
+        var (first, second, third) = (s.Version(change: static code => code with { Standby = "warm" }), s.Version(), s.Version());
+        s.Standby.Disk.Unfetchable.UnionWith([second.Version, third.Version]);
+        await s.InstallAsync(first, second, third);
+        s.FailOver(isFinal: true);
+        await s.WaitAsync(30);
+        Expect(s.Serving is null, "no run", s.Serving);
+    }
+
+    private static async Task FailureDuringWaitAsync(Script s)
+    {
+        await s.InstallAsync(s.Version());
+        var question = s.Hold("get_command_descriptions");
+        var wait = s.Call(new JsonObject { ["prefix"] = "module wait", ["module"] = Module });
+        await s.ReachAsync(question);
+        s.Serving!.Crash();
+        await s.ReleaseLaterAsync(question, seconds: 2.5);
+        if ((await s.ReplyAsync(wait)).IsSuccess)
+        {
+            s.World.Upgrades.CheckSuccessfulWait(Module);
+        }
+    }
+
+    private static async Task WarmShutdownAsync(Script s)
+    {
+        s.Traits = Traits.SavesInShutdown;
+        await s.SaveAsync(s.Version(change: static code => code with { Standby = "warm" }));
+
+        // Only on the standby, so that the run on the active manager keeps counting.
+        var shutdown = s.Hold("mgr.y: notes 1 shutdown");
+        s.Standby.Disk.Save(s.Version());
+        await s.ReachAsync(shutdown);
+        await s.AddAsync();
+        await s.AddAsync();
+        s.FailOver();
+        await s.ReleaseLaterAsync(shutdown, seconds: 0.5);
+        await s.UntilAsync(() => s.Serving is not null, "a run on the next manager");
+        await s.AddAsync();
+    }
+
+    private static async Task YieldInOutageAsync(Script s)
+    {
+        var (bad, decision) = await BreakDiskAsync(s, "mgr.x: set mgr/.disks/x");
+        await s.ReleaseLaterAsync(decision, seconds: 900);
+        await s.UntilAsync(() => s.World.Monitors.Active?.Manager != bad, "a failover");
+        await ReturnToAsync(s, bad);
+    }
+
+    private static async Task CrashBeforeYieldAsync(Script s)
+    {
+        var (bad, request) = await BreakDiskAsync(s, "mgr.x: mgr fail");
+        s.FailOver();
+        request.Release();
+        await ReturnToAsync(s, bad);
+    }
+
+    private static async Task<(Manager Bad, Breakpoints.Breakpoint Held)> BreakDiskAsync(Script s, string pattern)
+    {
+        s.Traits = Traits.WritesFileWhileLoading;
+        await s.SaveAsync(s.Version());
+        var (bad, held) = (s.Active.Manager, s.Hold(pattern));
+        bad.Disk.WriteError = Disk.ReadOnly;
+        s.Serving!.Crash();
+        await s.ReachAsync(held);
+        return (bad, held);
+    }
+
+    /// <summary>The manager is made active again. It must keep the interval between its failovers, and then fail over again.</summary>
+    private static async Task ReturnToAsync(Script s, Manager bad)
+    {
+        await s.WaitAsync(20);
+        s.FailOver();
+        await s.WaitAsync(Term.YieldInterval.TotalSeconds / 2);
+        Expect(s.Active.Manager == bad, "no second failover yet");
+        await s.UntilAsync(() => s.World.Monitors.Active?.Manager != bad, "a second failover", seconds: 400);
+    }
+
+    private static async Task UnscannedJobAsync(Script s)
+    {
+        var first = await StartJobAsync(s);
+
+        // After a restart without its packages, the manager gets the upgrade before its own download of version 1 has ended.
+        var disk = s.Standby.Disk;
+        disk.Unfetchable.Add(first.Version);
+        disk.Keep(new HashSet<string>());
+        s.Standby.Term!.End(isFailover: false);
+        await s.WaitAsync(10);
+        s.FailOver(isFinal: true);
+        await s.FailAsync(new Order.Upgrade(Worker(s, "new")), Errno.Busy);
+    }
+
+    private static async Task JobDuringPurgeAsync(Script s)
+    {
+        await StartJobAsync(s);
+        var job = s.World.History.Jobs.Unfinished[0].Id;
+        s.World.Operator.Disable(JobOperator.Module);
+        var deletion = s.Hold(@"rm mgr/\.jobs/\S+");
+        var purge = s.Send(new Order.Purge(JobOperator.Module));
+        await s.ReachAsync(deletion);
+        _ = s.Call(new JsonObject { ["prefix"] = "module job resume", ["module"] = JobOperator.Module, ["job"] = job });
+        await s.ReleaseLaterAsync(deletion, seconds: 1);
+        await s.ReplyAsync(purge, errno: 0);
+        await s.WaitAsync(10);
+    }
+
+    private static Code Worker(Script s, string job) => s.Version(
+        change: code => code with { Name = JobOperator.Module, Traits = Traits.Package | Traits.HasWork, Jobs = [job], Option = null });
+
+    /// <summary>Installs a module with a paused job.</summary>
+    public static async Task<Code> StartJobAsync(Script s)
+    {
+        var code = Worker(s, "old");
+        await s.SucceedAsync(new Order.Upgrade(code) { IsFirst = true });
+        await s.ReplyAsync(s.Call(new JsonObject { ["prefix"] = $"{code.Name} start", ["job"] = "old", ["key"] = "0" }), errno: 0);
+        var job = s.World.History.Jobs.Unfinished[0].Id;
+        await s.ReplyAsync(s.Call(new JsonObject { ["prefix"] = "module job pause", ["module"] = code.Name, ["job"] = job }), errno: 0);
+        await s.WaitAsync(5);
+        return code;
+    }
+}

@@ -1,0 +1,53 @@
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Storage;
+
+namespace MgrPlatform.Modules.Simulation;
+
+/// <summary>One manager's copy of the monitors' keys and options. It gets the commits in their order, but possibly late.</summary>
+internal sealed class View(World world)
+{
+    private readonly Queue<(long Commit, KeySnapshot Store, KeySnapshot Options, BackendEvent Change)> _coming = [];
+
+    public event Action<BackendEvent>? Changed;
+
+    public KeySnapshot Store { get; private set; } = world.Monitors.Store;
+
+    public KeySnapshot Options { get; private set; } = world.Monitors.Options;
+
+    public bool IsBehind => _coming.Count > 0;
+
+    public void Receive(BackendEvent change)
+    {
+        if (change is BackendEvent.ModulesChanged)
+        {
+            Changed?.Invoke(change);
+            return;
+        }
+
+        _coming.Enqueue((world.Monitors.Commits, world.Monitors.Store, world.Monitors.Options, change));
+        if (world.ViewLag > 0)
+        {
+            _ = CatchUpLaterAsync(world.Monitors.Commits);
+        }
+        else
+        {
+            CatchUp(world.Monitors.Commits);
+        }
+    }
+
+    public void CatchUp(long commit)
+    {
+        while (_coming.TryPeek(out var next) && next.Commit <= commit)
+        {
+            _coming.Dequeue();
+            (Store, Options) = (next.Store, next.Options);
+            Changed?.Invoke(next.Change);
+        }
+    }
+
+    private async Task CatchUpLaterAsync(long commit)
+    {
+        await world.Time.DelayAsync(world.ViewLag);
+        CatchUp(commit);
+    }
+}
