@@ -22,6 +22,9 @@ internal sealed class SocketReader(Socket socket, SocketPoller.Registration? pol
     // A backlog should wait in the kernel, which slows the sender: a manager that falls behind holds this much for every OSD.
     private const int MaxReadSize = 32 * 1024;
 
+    // The pool would keep every size that the buffer has grown through, for each thread: 255 MiB after one message of 100 MiB.
+    private const int MaxPooledSize = 4 * 1024 * 1024;
+
     private readonly Lock _gate = new();
     private CancellationTokenSource _pending = new();
     private byte[] _buffer = [];
@@ -153,9 +156,10 @@ internal sealed class SocketReader(Socket socket, SocketPoller.Registration? pol
         }
         else if (unread + (_size / 2) > _buffer.Length)
         {
-            var larger = BufferPool.Rent(Math.Max(unread * 2, unread + _size));
+            var length = Math.Max(unread * 2, unread + _size);
+            var larger = length <= MaxPooledSize ? BufferPool.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
             _buffer.AsSpan(_start, unread).CopyTo(larger);
-            BufferPool.Return(_buffer);
+            ReturnBuffer();
             _buffer = larger;
             (_start, _end) = (0, unread);
         }
@@ -168,6 +172,14 @@ internal sealed class SocketReader(Socket socket, SocketPoller.Registration? pol
         return _buffer.AsMemory(_end);
     }
 
+    private void ReturnBuffer()
+    {
+        if (_buffer.Length <= MaxPooledSize)
+        {
+            BufferPool.Return(_buffer);
+        }
+    }
+
     private void Release()
     {
         if (_buffer.Length > 0)
@@ -175,7 +187,7 @@ internal sealed class SocketReader(Socket socket, SocketPoller.Registration? pol
             // An OSD sends one large message and then small ones, and thousands of OSDs may wait for their handlers at once.
             _size = Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)Math.Min(_peak, MaxReadSize) + 1), FirstSize, MaxReadSize);
             _peak = 0;
-            BufferPool.Return(_buffer);
+            ReturnBuffer();
             _buffer = [];
             _start = 0;
             _end = 0;
