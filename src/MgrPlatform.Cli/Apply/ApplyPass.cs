@@ -31,10 +31,12 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
 
     private static bool IsEnabled(JsonNode? info) => (bool?)info?["enabled"] == true;
 
+    private static string KeyOf(WantedModule wanted, FileNode option) => $"mgr/{wanted.Name}/{option.Key}";
+
     private async Task ApplyAsync(WantedModule wanted)
     {
         var info = await client.FindSettledAsync(wanted);
-        var package = await PackageStep.PlanAsync(client, wanted, info, grants, _planned);
+        var package = await PackageStep.PlanAsync(client, wanted, info, grants, _planned, report.Warnings);
         if (isDryRun && (package is not null || IsEnabled(info) != wanted.IsEnabled))
         {
             _planned.Add(wanted, package is null ? (string?)info?["version"] : package.Version);
@@ -142,7 +144,8 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
         }
 
         var after = await client.ReadOptionsAsync(wanted);
-        foreach (var option in wanted.Options)
+        var overrides = await OptionOverrides.ReadAsync(client);
+        foreach (var option in wanted.Options.Where(option => !overrides.Contains(KeyOf(wanted, option))))
         {
             if (after.FindStored(option) is { } value && value != before?.FindStored(option))
             {
@@ -156,12 +159,23 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
     private async Task SetOptionsAsync(WantedModule wanted, CurrentOptions? current, bool isReplaced)
     {
         var changes = FindChanges(wanted, current, isReplaced);
+        var overrides = changes.Count > 0 ? await OptionOverrides.ReadAsync(client) : OptionOverrides.None;
         foreach (var (option, value) in changes)
         {
+            var key = KeyOf(wanted, option);
+            if (overrides.Contains(key))
+            {
+                report.Warnings.Add(overrides.Describe(key));
+                if (current!.Normalize(option, overrides.FindShared(key)) == value)
+                {
+                    continue;
+                }
+            }
+
             // The value has passed the module's declaration, which the monitors learn only some time after an installation.
             var command = new JsonObject
             {
-                ["prefix"] = "config set", ["who"] = "mgr", ["name"] = KeyOf(option), ["value"] = value, ["force"] = true,
+                ["prefix"] = "config set", ["who"] = "mgr", ["name"] = key, ["value"] = value, ["force"] = true,
             };
             await ChangeAsync(wanted, command, current!.Describe(option, value));
         }
@@ -172,7 +186,7 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
             if (FindDifferent(current) is { } overridden)
             {
                 throw new ApplyException(
-                    overridden.Line, $"the manager still has another value; look for {KeyOf(overridden)} in 'ceph config dump'");
+                    overridden.Line, $"the manager still has another value; look for {KeyOf(wanted, overridden)} in 'ceph config dump'");
             }
 
             // A failed module restarts at the first changed option, and so may be starting without the others.
@@ -185,9 +199,8 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
             await ChangeAsync(wanted, ModuleClient.Command("module reload", wanted), "reload for the new options");
         }
 
-        string KeyOf(FileNode option) => $"mgr/{wanted.Name}/{option.Key}";
-
-        FileNode? FindDifferent(CurrentOptions options) => wanted.Options.FirstOrDefault(option => options.FindChange(option) is not null);
+        FileNode? FindDifferent(CurrentOptions options) =>
+            wanted.Options.FirstOrDefault(option => !overrides.Contains(KeyOf(wanted, option)) && options.FindChange(option) is not null);
     }
 
     /// <summary>Checks all of a module's options before one is set.</summary>

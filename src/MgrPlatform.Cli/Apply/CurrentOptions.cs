@@ -30,7 +30,10 @@ internal sealed class CurrentOptions(string module, JsonArray rows)
 
     /// <returns>The normalized value; null if the option is not set, or its value is secret or invalid.</returns>
     public string? FindStored(FileNode option) =>
-        Flag(option, "is_set") && !IsSecret(option) ? _table.Parse(option.Key, $"{Row(option)!["value"]}", out _)?.Text : null;
+        Flag(option, "is_set") && !IsSecret(option) ? Normalize(option, $"{Row(option)!["value"]}") : null;
+
+    /// <returns>Null if there is no value, or it is invalid.</returns>
+    public string? Normalize(FileNode option, string? value) => value is null ? null : _table.Parse(option.Key, value, out _)?.Text;
 
     /// <summary>Free text is not shown, because Ceph's modules keep passwords in options that are not marked as secret.</summary>
     public string Describe(FileNode option, string value) =>

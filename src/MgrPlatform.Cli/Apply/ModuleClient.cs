@@ -68,6 +68,14 @@ internal sealed class ModuleClient(
             : throw StepFailure.Of(module.Line, command, result);
     }
 
+    /// <returns>The command's JSON output; null if it has failed.</returns>
+    public async Task<JsonNode?> QueryAsync(JsonObject command)
+    {
+        command["format"] = "json";
+        var result = await SendAsync(command);
+        return result.IsSuccess ? JsonNode.Parse(result.Output.Span) : null;
+    }
+
     /// <exception cref="TimeoutException">There was no reply, so further commands would get none either.</exception>
     public async Task<CommandResult> SendAsync(JsonObject command, ReadOnlyMemory<byte> input = default)
     {

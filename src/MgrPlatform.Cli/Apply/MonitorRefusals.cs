@@ -39,9 +39,6 @@ internal static class MonitorRefusals
     private static JsonArray Items(JsonNode? parent, string name) => parent?[name] as JsonArray ?? [];
 
     /// <returns>Null from a sidecar, which has no such command. The real step then reports any refusal.</returns>
-    private static async Task<JsonNode?> ReadAsync(ModuleClient client, string prefix)
-    {
-        var result = await client.SendAsync(new JsonObject { ["prefix"] = prefix, ["format"] = "json" });
-        return result.IsSuccess ? JsonNode.Parse(result.Output.Span) : null;
-    }
+    private static Task<JsonNode?> ReadAsync(ModuleClient client, string prefix) =>
+        client.QueryAsync(new JsonObject { ["prefix"] = prefix });
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Apply;
@@ -7,6 +8,9 @@ namespace MgrPlatform.Cli.Apply;
 /// <param name="Notes">What the operator should know before it runs.</param>
 internal sealed record PackageStep(JsonObject Command, byte[] Input, string Description, IReadOnlyList<string> Notes)
 {
+    /// <summary>The file has at most a quarter of this, but YAML aliases can repeat a long value a thousand times.</summary>
+    private const int MaxOptionCharacters = 1 << 20;
+
     /// <summary>Null if the package could not be checked yet, and the file does not give it.</summary>
     public required string? Version { get; init; }
 
@@ -18,7 +22,7 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
     /// <returns>Null if the module already has the wanted code.</returns>
     /// <exception cref="ApplyException">The host would refuse the package.</exception>
     public static async Task<PackageStep?> PlanAsync(
-        ModuleClient client, WantedModule wanted, JsonNode? info, bool grants, PlannedModules planned)
+        ModuleClient client, WantedModule wanted, JsonNode? info, bool grants, PlannedModules planned, List<string> warnings)
     {
         if (wanted is { Version: null, Sha256: null })
         {
@@ -37,6 +41,12 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
         }
 
         var command = CommandFor(wanted, isUpgrade: package is not null, grants);
+        if (wanted.Options.Count > 0 && (info is null || !ModuleClient.IsOldHost(info)))
+        {
+            command["option"] = ListOptions(wanted);
+            command["allow_overridden"] = true; // The pass warns of such an option. Earlier managers ignore the argument.
+        }
+
         if (package is null && wanted.Mode == "observe" && (bool?)info?["enabled"] == true)
         {
             command["observe"] = true; // It starts as soon as it is installed.
@@ -48,6 +58,12 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
         trial["dry_run"] = true;
         trial["format"] = "json";
         var result = await client.SendAsync(trial, input);
+        if (result.Code == -Errno.NotFound && IsOutdatedByBundled(wanted, info))
+        {
+            warnings.Add($"the manager keeps its bundled {wanted.Name} {version}, which is newer than the file's {wanted.Version}");
+            return null;
+        }
+
         if (!result.IsSuccess)
         {
             if (!planned.Resolve(result))
@@ -93,6 +109,18 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
         return step with { Description = $"{action} {step.Version}", Notes = Review(wanted, preview, grants) };
     }
 
+    /// <summary>Each release of mgrp raises the versions of its bundled modules, which must not invalidate a file.</summary>
+    private static bool IsOutdatedByBundled(WantedModule wanted, JsonNode? info) =>
+        wanted is { Version: { } version, Sha256: null }
+        && (bool?)info?["bundled"] == true
+        && PackageVersion.IsOlder(version, than: $"{info!["version"]}");
+
+    private static JsonArray ListOptions(WantedModule wanted) =>
+        wanted.Options.Sum(static option => (long)option.Text!.Length) <= MaxOptionCharacters
+            ? new JsonArray([.. wanted.Options.Select(static option => (JsonNode)$"{option.Key}={option.Text}")])
+            : throw new ApplyException(
+                wanted.Line, $"the options of {wanted.Name} have more than {MaxOptionCharacters >> 20} MiB, too much to set with a package");
+
     private static List<string> Review(WantedModule wanted, JsonNode preview, bool grants)
     {
         var added = preview["difference"]?["added"]?.AsArray() ?? [];
@@ -110,11 +138,15 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
         }
 
         var (stored, readable) = ((int)preview["store_version"]!["from"]!, (int)preview["store_version"]!["to"]!);
-        if (readable < stored)
+
+        // A manager of 0.9.0 does not report its decision.
+        if ((bool?)preview["restores_data"] ?? (readable < stored && !wanted.IsForced))
         {
-            notes.Add(wanted.IsForced
-                ? $"warning: this code has store_version {readable}, and starts on unconverted data of version {stored}"
-                : "warning: this replaces the stored data with its copy from before the migration");
+            notes.Add("warning: this replaces the stored data with its copy from before the migration");
+        }
+        else if (readable < stored)
+        {
+            notes.Add($"warning: this code has store_version {readable}, and starts on unconverted data of version {stored}");
         }
 
         if (((string?)preview["level"]?["from"], (string?)preview["level"]?["to"]) is ({ } before, { } after) && before != after)
@@ -144,11 +176,6 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
         if (wanted.Sha256 is not null)
         {
             command["sha256"] = wanted.Sha256;
-        }
-
-        if (wanted.Options.Count > 0)
-        {
-            command["option"] = new JsonArray([.. wanted.Options.Select(static option => (JsonNode)$"{option.Key}={option.Text}")]);
         }
 
         if (!isUpgrade)

@@ -111,6 +111,7 @@ internal sealed class ModuleCommands(
         if (agent.Plugin is { } plugin)
         {
             json["description"] = plugin.Manifest?.Description ?? "";
+            json["bundled"] = Path.GetDirectoryName(plugin.Folder) == Path.Combine(AppContext.BaseDirectory, "plugins");
             json["level"] = agent.Declarations.Level?.Name;
             json["capabilities"] = plugin.Capabilities.IsUnrestricted
                 ? "unrestricted: a plugin without a manifest, as in ceph-mgr"

@@ -22,6 +22,7 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, DataP
         json["needs_grant"] = Review.NeedsGrant;
         json["irreversible"] = IsIrreversible;
         json["data_copy"] = IsIrreversible && !Data.SkipsCopy;
+        json["restores_data"] = Data.Restored is not null;
         json["store_version"] = new JsonObject { ["from"] = Data.From, ["to"] = Data.To };
         json["level"] = new JsonObject { ["from"] = Level, ["to"] = Data.Code.Level.Name };
         return json;

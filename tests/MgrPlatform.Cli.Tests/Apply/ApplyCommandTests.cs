@@ -173,6 +173,61 @@ public sealed class ApplyCommandTests : IAsyncDisposable
         Assert.Contains("expected one of a|b, 1..2", (await _site.ApplyAsync(1, "--dry-run")).Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_option_that_the_active_manager_overrides_is_stored_with_a_warning()
+    {
+        await _site.StartAsync(isSidecar: false);
+        var section = $"mgr.{JsonNode.Parse(await _site.CephAsync("mgr stat"))!["active_name"]}";
+        await _site.CephAsync($"config set {section} mgr/greet/country se --force");
+        async Task<string> ApplyAsync(string country)
+        {
+            _site.Write($"greet: {{file: greet-1.10.mgrp, options: {{country: {country}}}}}");
+            var run = await _site.ApplyAsync(0, "--grant");
+            Assert.Contains($"config rm {section} mgr/greet/country", run.Error, StringComparison.Ordinal);
+            Assert.Equal(country, await _site.CephAsync("config get mgr mgr/greet/country"));
+            return run.Output;
+        }
+
+        Assert.DoesNotContain("set country", await ApplyAsync("dk"), StringComparison.Ordinal);
+        Assert.Contains("set country", await ApplyAsync("fi"), StringComparison.Ordinal);
+        Assert.Equal(Unchanged, await ApplyAsync("fi"));
+        Assert.StartsWith("1.10 ['se'", await _site.CephAsync("greet"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_a_bundled_module_may_be_newer_than_the_file_says()
+    {
+        await _site.StartAsync(isSidecar: false);
+        await _site.ApplyAsync(0);
+
+        _site.Write("webhook: {version: 0.0.1}");
+        var run = await _site.ApplyAsync(0);
+
+        Assert.Equal(Unchanged, run.Output);
+        Assert.Contains("keeps its bundled webhook", run.Error, StringComparison.Ordinal);
+        foreach (var entry in (string[])["webhook: {version: 999.0.0}", "greet: {version: 0.0.1}"])
+        {
+            _site.Write(entry);
+            Assert.Contains("index", (await _site.ApplyAsync(1)).Error, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task Aliases_of_a_long_value_are_refused_before_they_are_expanded()
+    {
+        var aliases = Enumerable.Range(1, 999).Select(static number => $"    o{number}: *v");
+        _site.Write(["greet:", "  file: greet-1.9.mgrp", "  options:", $"    o0: &v {new string('x', 230_000)}", .. aliases]);
+        var modules = new ModulesFile(_site.FilePath, []).Read();
+        var client = new ModuleClient(static (_, _, _) => Task.FromResult(CommandResult.Failure(Errno.NotFound, "no module")), Token);
+        var report = new ApplyReport(TextWriter.Null);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        await new ApplyPass(client, report, isDryRun: true, grants: false).RunAsync(modules);
+
+        Assert.Contains("options of greet have more than 1 MiB", Assert.Single(report.Problems).Message, StringComparison.Ordinal);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10 << 20);
+    }
+
     /// <summary>Hides what a manager of release 0.8 does not have. It ignores arguments that it does not know.</summary>
     private static async Task<CommandResult> SendToOldManagerAsync(
         HostConnection connection, JsonObject command, ReadOnlyMemory<byte> input, List<string> sent)
