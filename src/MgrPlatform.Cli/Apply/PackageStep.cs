@@ -119,7 +119,7 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
         wanted.Options.Sum(static option => (long)option.Text!.Length) <= MaxOptionCharacters
             ? new JsonArray([.. wanted.Options.Select(static option => (JsonNode)$"{option.Key}={option.Text}")])
             : throw new ApplyException(
-                wanted.Line, $"the options of {wanted.Name} have more than {MaxOptionCharacters >> 20} MiB, too much to set with a package");
+                wanted.Line, $"the options of {wanted.Name} have more than {MaxOptionCharacters >> 20} MiB, the limit with a package");
 
     private static List<string> Review(WantedModule wanted, JsonNode preview, bool grants)
     {
