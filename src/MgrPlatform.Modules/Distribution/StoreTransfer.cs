@@ -23,7 +23,7 @@ internal sealed class StoreTransfer(
             var all = copies.Record.Copies;
             var wanted = all.ElementAtOrDefault(number - 1) ?? throw new CommandException(
                 Errno.NotFound, $"the cluster keeps {all.Length} copies of the store of {module}; 'ceph module info {module}' lists them");
-            return new CommandResult(0, (await copies.LoadAsync(wanted, cancellationToken)).ToBytes(), "");
+            return new CommandResult(0, await copies.LoadFileAsync(wanted, cancellationToken), "");
         }
 
         if (StoreVersionRecord.Records.FindProblem(env.Backend.Store, module) is { } problem)
@@ -60,6 +60,7 @@ internal sealed class StoreTransfer(
         // A cluster that was restored from a backup gives out the IDs of clients again.
         var request = requestId is null ? null : $"{requestId}-{Convert.ToHexStringLower(SHA256.HashData(file.Span), 0, 8)}";
         var copies = new StoreCopies(env, module);
+        var summary = $"{data.Values.Count} key(s) of version {data.StoreVersion} were imported";
         using (await locks.LockAsync(module, client.Token))
         {
             if (request is null || !await WasCommittedAsync(module, request, client.Token))
@@ -76,7 +77,7 @@ internal sealed class StoreTransfer(
             }
         }
 
-        var summary = $"{data.Values.Count} key(s) of version {data.StoreVersion} were imported";
+        data = null; // The replacement of a large store needs its memory.
         if (await planner.WaitAsync(module, static change => change.Data is not null, cancellationToken) is { } unfinished)
         {
             return new PackageOutcome($"the import into {module} has begun, and is retried automatically") { Failure = unfinished };

@@ -42,7 +42,7 @@ internal static class StoreExportReader
     }
 
     /// <summary>The first pass finds the size, because a buffer that grows needs up to three times the memory.</summary>
-    private static byte[] Decompress(ReadOnlyMemory<byte> packed)
+    public static byte[] Decompress(ReadOnlyMemory<byte> packed)
     {
         var array = MemoryMarshal.TryGetArray(packed, out var segment) ? segment : packed.ToArray();
         try

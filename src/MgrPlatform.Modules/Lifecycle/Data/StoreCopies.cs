@@ -60,7 +60,12 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
     }
 
     /// <exception cref="CommandException">Its pieces are missing or damaged.</exception>
-    public async Task<StoreExport> LoadAsync(StoreCopy copy, CancellationToken cancellationToken)
+    public async Task<StoreExport> LoadAsync(StoreCopy copy, CancellationToken cancellationToken) =>
+        StoreExport.Parse(await LoadFileAsync(copy, cancellationToken));
+
+    /// <summary>The copy as <c>module export</c> prints it.</summary>
+    /// <inheritdoc cref="LoadAsync" path="/exception"/>
+    public async Task<byte[]> LoadFileAsync(StoreCopy copy, CancellationToken cancellationToken)
     {
         using var packed = new MemoryStream((int)Math.Clamp(KeyPieces.CapacityOf(copy.Pieces), 0, StoreExport.MaxBytes / 2));
         await _pieces.ReadAsync(copy.Upload, copy.Pieces, packed, StoreExport.MaxBytes, cancellationToken);
@@ -71,10 +76,10 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
 
         if (copy.Pieces == 0)
         {
-            return new StoreExport(module, copy.StoreVersion, copy.MigratingFrom, null, new Dictionary<string, byte[]>());
+            return new StoreExport(module, copy.StoreVersion, copy.MigratingFrom, null, new Dictionary<string, byte[]>()).ToBytes();
         }
 
-        return StoreExport.Parse(packed.GetBuffer().AsMemory(0, (int)packed.Length));
+        return StoreExportReader.Decompress(packed.GetBuffer().AsMemory(0, (int)packed.Length));
     }
 
     /// <inheritdoc cref="KeyPieces.FitsInOneKeyAsync"/>
