@@ -18,6 +18,7 @@ def rows(context: Context) -> list[Row]:
         *dotnet_steps.rows(context, unpack),
         *suite_steps.rows(context, unpack),
         *package_steps.upgrades(context, unpack, package_steps.RELEASES),
+        package_steps.sequences(context, unpack),
         *scripts(context, unpack),
         *thrashers(context, unpack),
         *verdicts(context, unpack),
@@ -33,6 +34,7 @@ def scripts(context: Context, unpack: Step) -> list[Step]:
     monitoring = TOOLS / 'monitoring'
     return [
         script('dev-starts', 'dev/starts.sh', 60, [], uses=Uses.MACHINE),
+        script('large-store', 'manager/large-store.sh', 20, []),
         script('openapi', 'manager/openapi.sh', 15, ['dotnet', 'node'], uses=Uses.NETWORK),
         script('dotnet-application', 'manager/application.sh', 15, ['dotnet'], uses=Uses.NETWORK),
         script('nuget-packages', 'manager/nuget-packages.sh', 15, ['dotnet'], uses=Uses.NETWORK),

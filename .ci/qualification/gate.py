@@ -24,6 +24,7 @@ def rows(context: Context) -> list[Row]:
         ci_tier(context, unpack),
         *(classes(context, project, unpack) for project in CLASSES),
         *upgrades(context, unpack),
+        package_steps.sequences(context, unpack),
         *faults(context, unpack),
         # It reports CPU time and memory, and keeps both CPUs busy.
         Step('large-cluster', ['tests/thrasher/large-cluster'], 40, ['ceph16'], [unpack], uses=Uses.MACHINE),

@@ -1,4 +1,5 @@
 """The steps that build the packages, check them and upgrade to them. The gate and the campaign share these."""
+from pathlib import Path
 from typing import Iterable
 
 from . import checkout
@@ -11,6 +12,8 @@ RELEASES = checkout.releases()
 ONLY_MONITOR_UPGRADES = ('0.1.0', '0.2.0')
 # From this release, a manager that cannot use a package yields to a standby.
 FIRST_THAT_YIELDS = [0, 8, 0]
+
+SEQUENCES = 200
 
 UNPACK = '''
 cd "$1"
@@ -52,13 +55,27 @@ def build_and_check(context: Context, unpack: Step) -> list[Step]:
     ]
 
 
+def mgrp_of(version: str) -> Path:
+    return TOOLS / f'mgrp-{RELEASES[version]}/mgrp'
+
+
+def build_release(version: str) -> Step:
+    return Step(f'build/{version}', ['.ci/build-commit', RELEASES[version], mgrp_of(version).parent], 30, ['dotnet', 'node'],
+                is_resumable=False, uses=Uses.BUILD)
+
+
+def sequences(context: Context, unpack: Step) -> Step:
+    """Compares the package commands with those of the releases that .ci/sequences knows."""
+    versions = ('0.8.0', '0.9.0')
+    releases = [f'--release={version}={mgrp_of(version)}' for version in versions]
+    command = ['.ci/sequences', str(context.mgrp), f'--seeds={context.seed}-{context.seed + SEQUENCES - 1}', *releases]
+    return Step('sequences', command, 60, after=[unpack, *map(build_release, versions)])
+
+
 def upgrades(context: Context, unpack: Step, versions: Iterable[str]) -> list[Step]:
     steps = []
     for version in versions:
-        commit = RELEASES[version]
-        old = TOOLS / f'mgrp-{commit}/mgrp'
-        build = Step(f'build/{version}', ['.ci/build-commit', commit, old.parent], 30, ['dotnet', 'node'],
-                     is_resumable=False, uses=Uses.BUILD)
+        old, build = mgrp_of(version), build_release(version)
         steps.append(Step(f'upgrade/{version}/monitors', ['tests/assets/monitors/rolling.sh', context.mgrp, old], 20,
                           ['ceph16'], [unpack, build]))
         if version not in ONLY_MONITOR_UPGRADES:

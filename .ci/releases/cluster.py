@@ -43,11 +43,11 @@ class Cluster:
 
 
 @contextmanager
-def start(mgrp: Path) -> Iterator[Cluster]:
+def start(mgrp: Path, *options: str) -> Iterator[Cluster]:
     with tempfile.TemporaryDirectory(prefix='mgrp-replay-') as folder, open(Path(folder, 'dev.log'), 'wb') as log:
         cluster = Cluster(mgrp, Path(folder))
         cluster.require('mkdir plugins')
-        command = [cluster.environment['MGRP'], 'dev', '--dir', 'cluster', '--hold', '--plugin-path', 'plugins']
+        command = [cluster.environment['MGRP'], 'dev', '--dir', 'cluster', '--hold', '--plugin-path', 'plugins', *options]
         dev = subprocess.Popen(command, cwd=folder, env=cluster.environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log, umask=UMASK)
         try:
             cluster.require('patience=180 soon says READY cat dev.log')
