@@ -8,7 +8,7 @@ namespace MgrPlatform.Consensus.Timing;
 internal sealed record DiskHistory
 {
     // As long as ceph-mon waits for a member by default.
-    private static readonly TimeSpan Allowance = 2 * SyncPings.LongSync;
+    private static readonly TimeSpan Allowance = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan HighestCeiling = 8 * Allowance;
 

@@ -14,10 +14,10 @@ public static class SyncPings
     public static readonly TimeSpan Negligible = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// Only a sync of at least this length counts against a disk. Below it, the two syncs of a commit fit into the 10 s for which
-    /// ceph-mon waits, and a disk that ceph-mon might keep in its quorum must stay in this one.
+    /// Only a sync of at least this length counts against a disk. A disk that ceph-mon keeps in its quorum must stay in this one, and
+    /// ceph-mon holds elections once every sync takes about 2.5 s.
     /// </summary>
-    public static readonly TimeSpan LongSync = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan LongSync = TimeSpan.FromSeconds(3);
 
     /// <summary>Longer than any sync limit of <see cref="DiskHistory"/>, so that the peers see a sync exceed its limit.</summary>
     internal static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(12);

@@ -29,7 +29,8 @@ public sealed record BadDisk(int Rank, DiskPattern Pattern, TimeSpan Sync)
 
     public static BadDisk Draw(int rank, Randomness random)
     {
-        var sync = TimeSpan.FromMilliseconds(random.Pick([300, 800, 1200, 1900, 3000, 4500, 8000, 8000, 15_000, 40_000]));
+        // No length is exactly at the limit of a long sync, where the drift of a monitor's clock would decide.
+        var sync = TimeSpan.FromMilliseconds(random.Pick([300, 800, 1200, 1900, 3100, 4500, 8000, 8000, 15_000, 40_000]));
         return new BadDisk(rank, random.Pick(Enum.GetValues<DiskPattern>()), sync)
         {
             Chance = random.Pick([0.01, 0.1, 0.5]),

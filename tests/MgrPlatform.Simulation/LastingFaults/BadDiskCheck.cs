@@ -17,7 +17,7 @@ public sealed class BadDiskCheck
     private static readonly TimeSpan PauseLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Allowance = TimeSpan.FromSeconds(10);
 
-    // The allowance, one more sync of 5 s, an election and a lease.
+    // The allowance, one more long sync, an election and a lease.
     private static readonly TimeSpan FirstPauseLimit = TimeSpan.FromSeconds(20);
 
     // A disk that was slow but tolerable has also lengthened the leases to 15 s.
@@ -89,8 +89,10 @@ public sealed class BadDiskCheck
     /// <summary>Each disk may pause the quorum for a while, because the quorum first has to learn that it is bad.</summary>
     private void CheckFirstPauses()
     {
-        var lost = Total(MeasurePauses(FirstPauseLimit), above: PauseLimit);
-        _writer.Require(lost <= FirstPauseLimit * _scenario.BadDisks.Count, $"long pauses took {lost.TotalSeconds:0} s");
+        // The pauses for two disks can follow each other without a commit in between.
+        var limit = FirstPauseLimit * _scenario.BadDisks.Count;
+        var lost = Total(MeasurePauses(limit), above: PauseLimit);
+        _writer.Require(lost <= limit, $"long pauses took {lost.TotalSeconds:0} s");
     }
 
     /// <summary>A disk that is bad only at times returns, and then pauses the quorum again. That must not take most of the time.</summary>
@@ -177,7 +179,7 @@ public sealed class BadDiskCheck
     }
 
     private static bool IsAlwaysFailing(BadDisk disk) =>
-        disk.Pattern == DiskPattern.Hanging || (disk.Pattern == DiskPattern.Always && disk.Sync.TotalSeconds >= 5);
+        disk.Pattern == DiskPattern.Hanging || (disk.Pattern == DiskPattern.Always && disk.Sync.TotalSeconds >= 3);
 
     private BadDisk? DiskOf(MemberProcess member) => _scenario.BadDisks.FirstOrDefault(disk => disk.Rank == member.Index);
 

@@ -117,7 +117,7 @@ public sealed class StallCheck
         _writer.Require(elections <= MaxElectionsToJoin, $"{elections} elections for one monitor to join");
     }
 
-    /// <summary>The longest delay is 80 s. Stalls of 5 s or more add to it, so it then runs out more slowly.</summary>
+    /// <summary>The longest delay is 80 s. Stalls of 3 s or more add to it, so it then runs out more slowly.</summary>
     private TimeSpan ReturnDelay()
     {
         if (_profile.Prelude != StallPrelude.Failures)
@@ -125,7 +125,7 @@ public sealed class StallCheck
             return TimeSpan.Zero;
         }
 
-        var stall = _profile.Longest.TotalSeconds >= 5 ? _profile.Longest : TimeSpan.Zero;
+        var stall = _profile.Longest.TotalSeconds >= 3 ? _profile.Longest * _profile.Burst : TimeSpan.Zero;
         var gap = _profile.Gap * 1.5;
         return FailingSync + (TimeSpan.FromSeconds(80) * (stall > TimeSpan.Zero ? (gap + stall) / (gap - stall) : 1));
     }

@@ -28,7 +28,7 @@ public enum StallPrelude
 }
 
 /// <summary>
-/// Stalls that a quorum must tolerate: any number of syncs below 5 s, or single ones below 10 s that take less than half of the time.
+/// Stalls that a quorum must tolerate: any number of syncs below 3 s, or bursts below 10 s that take less than half of the time.
 /// </summary>
 /// <param name="Victim">The rank that the prelude affects, and with <see cref="StallScope.OneDisk"/> also the stalls.</param>
 /// <param name="Longest">Each stall takes between half of this time and all of it.</param>
@@ -40,16 +40,17 @@ public sealed record StallProfile(int Size, int Victim, StallScope Scope, StallP
     {
         var random = new Randomness(seed).Fork();
         var size = random.Pick([3, 3, 3, 4, 5]);
-        var longest = TimeSpan.FromMilliseconds(random.Pick([600, 1200, 2000, 3500, 4800, 6000, 8000, 9500]));
-        var isLong = longest.TotalSeconds >= 5;
+        var longest = TimeSpan.FromMilliseconds(random.Pick([600, 1200, 2000, 2900, 3200, 4800, 6000, 8000, 9500]));
+        var isLong = longest.TotalSeconds >= 3;
+        var burst = isLong ? random.Pick([1, (int)(10 / longest.TotalSeconds)]) : random.Pick([1, 1, 3, 10]);
         return new StallProfile(
             size,
             Victim: random.Below(size),
             random.Pick(Enum.GetValues<StallScope>()),
             random.Pick(Enum.GetValues<StallPrelude>()),
             longest,
-            Burst: isLong ? 1 : random.Pick([1, 1, 3, 10]),
-            Gap: isLong ? longest * random.Pick([1.2, 2, 6]) : TimeSpan.FromSeconds(random.Pick([0, 2, 15, 40])));
+            burst,
+            Gap: isLong ? longest * burst * random.Pick([1.2, 2, 6]) : TimeSpan.FromSeconds(random.Pick([0, 2, 15, 40])));
     }
 
     public override string ToString() =>

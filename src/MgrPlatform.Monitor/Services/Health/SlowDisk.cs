@@ -1,4 +1,3 @@
-using MgrPlatform.Consensus.Timing;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services.Monmap;
 using MgrPlatform.Wire.Maps.Health;
@@ -15,6 +14,7 @@ internal sealed class SlowDisk(MonitorContext monitor)
     public const string Code = "MON_DISK_SLOW";
 
     private static readonly TimeSpan Threshold = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan SingleSyncThreshold = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ClearDelay = TimeSpan.FromSeconds(30);
 
     private long _milliseconds;
@@ -60,7 +60,7 @@ internal sealed class SlowDisk(MonitorContext monitor)
         }
 
         // The estimate ignores a single slow sync, but a long one has paused the whole quorum.
-        var syncTime = lastSync >= SyncPings.LongSync ? lastSync : latency;
+        var syncTime = lastSync >= SingleSyncThreshold ? lastSync : latency;
         if (syncTime < Threshold || lastSync < Threshold)
         {
             _clearAt ??= monitor.Elapsed + ClearDelay;
