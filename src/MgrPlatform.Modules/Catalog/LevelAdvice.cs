@@ -70,7 +70,8 @@ public static class LevelAdvice
     /// <summary>The first data file behind a link, if its changes do not reload the module.</summary>
     internal static LevelUse[] FindUnwatchedData(Plugin plugin)
     {
-        if (plugin.UnwatchedData == 0)
+        // The catalog watches the files, and knows no kept level.
+        if (plugin.Manifest is null || ModuleLevel.In(plugin.Folder, plugin.Manifest).Has(LevelRule.LinkedDataReloads))
         {
             return [];
         }

@@ -61,25 +61,7 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
     /// <summary>The level that mgrp 0.8.0 took from its <c>.sdk</c> directory. That release stored no kept level.</summary>
     internal string? SdkCopyLevel { get; private init; }
 
-    /// <summary>The stamp of the data behind links, if <see cref="Stamp"/> leaves it out because of the level.</summary>
-    internal ulong UnwatchedData { get; init; }
-
-    /// <summary><see cref="Stamp"/> includes the data behind links.</summary>
-    internal bool WatchesLinkedData { get; private init; }
-
-    internal Plugin Keeping(string? level, string? ofSdkCopy = null)
-    {
-        if ((level ?? ofSdkCopy) is null || Manifest is not { Level: null })
-        {
-            return this;
-        }
-
-        var keeping = this with { KeptLevel = level, SdkCopyLevel = ofSdkCopy, Level = ModuleLevel.In(Folder, Manifest, level, ofSdkCopy) };
-
-        // The build of .NET source can also have given it level 0.7. Such a module has never been reloaded for data that it links to.
-        var mayBeInferred = Language == PluginLanguage.DotNet && keeping.Level.Name == LevelChoice.LastWithoutField;
-        return keeping.Level.Has(LevelRule.LinkedDataReloads) && !mayBeInferred ? keeping.WithLinkedData() : keeping;
-    }
-
-    internal Plugin WithLinkedData() => this with { Stamp = Stamp + UnwatchedData, UnwatchedData = 0, WatchesLinkedData = true };
+    internal Plugin Keeping(string? level, string? ofSdkCopy = null) => (level ?? ofSdkCopy) is null || Manifest is not { Level: null }
+        ? this
+        : this with { KeptLevel = level, SdkCopyLevel = ofSdkCopy, Level = ModuleLevel.In(Folder, Manifest, level, ofSdkCopy) };
 }

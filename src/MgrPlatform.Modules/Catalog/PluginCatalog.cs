@@ -138,12 +138,7 @@ public static class PluginCatalog
         }
 
         var level = ModuleLevel.In(folder, manifest);
-        var plugin = new Plugin(name, folder, manifest, null, stamp)
-        {
-            ServesStandby = manifest.ServesStandby,
-            Level = level,
-            UnwatchedData = linkedData,
-        };
-        return level.Has(LevelRule.LinkedDataReloads) ? plugin.WithLinkedData() : plugin;
+        stamp += level.Has(LevelRule.LinkedDataReloads) ? linkedData : 0;
+        return new Plugin(name, folder, manifest, null, stamp) { ServesStandby = manifest.ServesStandby, Level = level };
     }
 }

@@ -90,7 +90,7 @@ internal sealed partial class PluginScanner(
 
             var revision = inputs.ReadRevision(plugin.Folder);
             if (_catalog.TryGetValue(plugin.Name, out var known) && _inputRevisions[plugin.Name] == revision
-                && StampOf(known) == StampOf(plugin) && known.Folder == plugin.Folder && known.Problem == plugin.Problem)
+                && known.Stamp == plugin.Stamp && known.Folder == plugin.Folder && known.Problem == plugin.Problem)
             {
                 _changing.Remove(plugin.Name);
                 _hidden.Update(agentFor(plugin.Name), plugin, packages.ContainsKey(plugin.Name));
@@ -99,7 +99,7 @@ internal sealed partial class PluginScanner(
                     FollowLibraries(plugin);
                 }
             }
-            else if (isFirst || IsWhole(plugin.Name) || IsSaved(known, plugin) || HasSettled(plugin.Name, StampOf(plugin) + revision))
+            else if (isFirst || IsWhole(plugin.Name) || IsSaved(known, plugin) || HasSettled(plugin.Name, plugin.Stamp + revision))
             {
                 _changing.Remove(plugin.Name);
                 _inputRevisions[plugin.Name] = revision;
@@ -133,10 +133,6 @@ internal sealed partial class PluginScanner(
     /// <summary>A directory runs instead of a package that this manager lacks only if it is the version before that package.</summary>
     private static bool IsHidden(Plugin found, MirrorState state) =>
         state.Folders.TryGetValue(found.Name, out var folder) ? found.Folder != folder : state.Upgraded.Contains(found.Name);
-
-    /// <summary>Only the agent knows a kept level, which decides whether data behind links counts.</summary>
-    private ulong StampOf(Plugin found) =>
-        found.UnwatchedData != 0 && agentFor(found.Name).Plugin is { WatchesLinkedData: true } ? found.WithLinkedData().Stamp : found.Stamp;
 
     private bool IsSaved(Plugin? known, Plugin found) => env.Options.ReloadsOnSave && found.Problem is null
         && known?.Folder == found.Folder && EditorSave.IsComplete(inputs.ReadVersions(found.Folder));

@@ -135,10 +135,9 @@ public sealed class ModuleLevelTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.6", false)]
-    [InlineData("0.7", false)] // The build of the source can have inferred it, and mgrp 0.9.0 did not reload such a module.
-    [InlineData("0.8", true)]
-    public void A_kept_level_decides_whether_linked_data_reloads_a_dotnet_module(string kept, bool reloads)
+    [InlineData("0.7")]
+    [InlineData("0.9")]
+    public void As_in_mgrp_0_9_linked_data_does_not_reload_a_module_at_a_kept_level(string kept)
     {
         var folder = Read("").Folder;
         _folder.Write("spool/first", "");
@@ -147,8 +146,8 @@ public sealed class ModuleLevelTests : IDisposable
 
         _folder.Write("spool/second", "x");
 
-        Assert.Equal(reloads, before.Stamp != PluginCatalog.Read(folder).Keeping(kept).Stamp);
-        Assert.Equal(reloads, LevelAdvice.FindUnwatchedData(before).Length == 0);
+        Assert.Equal(before.Stamp, PluginCatalog.Read(folder).Keeping(kept).Stamp);
+        Assert.NotEmpty(LevelAdvice.FindUnwatchedData(before));
     }
 
     [Theory]

@@ -69,25 +69,6 @@ public sealed class KeptLevelTests
     }
 
     [Fact]
-    public async Task Data_behind_a_link_reloads_a_directory_at_its_kept_level()
-    {
-        await using var test = await TestModuleHost.StartAsync(static (plugins, backend) =>
-        {
-            TestPackage.WriteFolder(plugins, "1", fields: Unnamed);
-            TestModuleHost.WriteFile(plugins, "../shared", "data.txt", "old");
-            Directory.CreateSymbolicLink(Path.Combine(plugins, "hello/shared"), "../../shared");
-            backend.SetStore([Key], Record);
-            backend.Enable("hello");
-        });
-        await test.UntilRunningAsync("hello");
-
-        TestModuleHost.WriteFile(test.Folder, "shared", "data.txt", "changed");
-
-        await test.UntilAsync("hello", static status => status.CurrentRun > 1, "reloaded");
-        Assert.DoesNotContain("linked", test.Logs("hello"), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task The_installed_version_is_accepted_again_only_with_the_same_files_and_level()
     {
         await using var host = await PackageHost.StartAsync();

@@ -95,7 +95,7 @@ public sealed class ReplacedDataTests
         host.Test.Backend.Enable("hello");
         await host.AskAsync("module wait hello --seconds 0");
 
-        Assert.EndsWith("hello was reloaded and runs", await host.AskAsync("module import hello", Export("good")), StringComparison.Ordinal);
+        Assert.Matches("hello was reloaded and runs$", await host.AskAsync("module import hello", Export("good")));
         await host.RefusesAsync("module import hello", Export("bad"), "to version 2 has not finished");
     }
 
