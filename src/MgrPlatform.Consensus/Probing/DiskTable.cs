@@ -119,7 +119,7 @@ internal sealed class DiskTable(MachineContext context)
         if (length >= SyncPings.LongSync && IsOutlier(context.Rank, length) && !HasOlderPeer)
         {
             _beforeOutlier ??= _history;
-            _history = _history.AfterOutlier(length, context.Now);
+            _history = _history.AfterOutlier(length, context.Now, IsLeftOut);
         }
         else
         {

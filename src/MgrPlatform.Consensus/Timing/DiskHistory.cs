@@ -32,7 +32,8 @@ internal sealed record DiskHistory
     /// <summary>The length at which an outlier that starts at this time makes the disk count as failing.</summary>
     public TimeSpan SyncLimit(TimeSpan start) => Durations.Max(Allowance - DebtAt(start), SyncPings.LongSync);
 
-    public DiskHistory AfterOutlier(TimeSpan length, TimeSpan now)
+    /// <param name="isLeftOut">The others work without this member. It then pays any debt before it interrupts them to join.</param>
+    public DiskHistory AfterOutlier(TimeSpan length, TimeSpan now, bool isLeftOut = false)
     {
         var start = now - length;
         var debt = DebtAt(start) + length;
@@ -43,7 +44,9 @@ internal sealed record DiskHistory
 
         if (debt < Allowance)
         {
-            return this with { Debt = debt, OutlierAt = now };
+            return isLeftOut
+                ? this with { IsFailing = true, Debt = debt, Ceiling = Allowance, OutlierAt = now, LongestSync = length }
+                : this with { Debt = debt, OutlierAt = now };
         }
 
         // A disk can pass its tests and still fail under the quorum's load. If its last stay was mostly a pause, it must wait longer.

@@ -71,6 +71,7 @@ public sealed class BadDiskCheck
         {
             CheckFirstPauses();
             CheckStable();
+            CheckRestart();
         }
         else
         {
@@ -120,6 +121,19 @@ public sealed class BadDiskCheck
         }
 
         return pauses;
+    }
+
+    /// <summary>A restart clears a monitor's history. It must not interrupt the others to find out that its disk is still bad.</summary>
+    private void CheckRestart()
+    {
+        if (_scenario.BadDisks[0] is { Pattern: DiskPattern.Always } disk)
+        {
+            _cluster.Trace("*** a monitor restarts on its bad disk");
+            _cluster.Members[disk.Rank].Crash();
+            _cluster.Members[disk.Rank].Start();
+            CheckStable();
+            CheckStable();
+        }
     }
 
     private void CheckStable()
