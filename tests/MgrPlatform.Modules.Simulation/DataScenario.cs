@@ -75,7 +75,7 @@ internal sealed class DataScenario(World world)
     }
 
     private Breakpoints.Breakpoint NextBreakpoint(bool isFirst) => world.OneIn(3)
-        ? world.Breakpoints.Add(".", skip: world.Random.Next(isFirst ? 70 : 20))
+        ? world.Breakpoints.Add("^(mgr|client)", skip: world.Random.Next(isFirst ? 70 : 20))
         : world.Breakpoints.Add(Commit, skip: world.Random.Next(isFirst ? world.AnyOf(8, 26) : 8));
 
     private async Task InterfereAsync(Breakpoints.Breakpoint held)

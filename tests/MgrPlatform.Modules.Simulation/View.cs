@@ -20,7 +20,7 @@ internal sealed class View(World world)
     {
         if (change is BackendEvent.ModulesChanged)
         {
-            Changed?.Invoke(change);
+            _ = AnnounceAsync(change);
             return;
         }
 
@@ -43,6 +43,13 @@ internal sealed class View(World world)
             (Store, Options) = (next.Store, next.Options);
             Changed?.Invoke(next.Change);
         }
+    }
+
+    /// <summary>The list of enabled modules changes first, so another thread can act on it before the host is notified.</summary>
+    private async Task AnnounceAsync(BackendEvent change)
+    {
+        await world.Breakpoints.PassAsync("host: modules changed");
+        Changed?.Invoke(change);
     }
 
     private async Task CatchUpLaterAsync(long commit)

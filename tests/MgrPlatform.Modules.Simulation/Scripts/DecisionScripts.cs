@@ -28,6 +28,8 @@ internal static class DecisionScripts
         ("the watch waits for the last write of a crashed run", LastWriteAsync),
         ("newer code that arrives during a rollback does not start", ArrivalAsync),
         ("a run whose package is lost does not migrate during a rollback", LostPackageAsync),
+        ("a directory's newer run does not migrate while an older package is installed", NewerRunAsync),
+        ("an upgrade is not undone if the version of the data is unknown", UnknownVersionAsync),
         ("a rollback sees a late write of the last manager", LateVersionAsync),
         ("a plugin directory with a lower store_version does not start", OlderDirectoryAsync),
     ];
@@ -280,6 +282,38 @@ internal static class DecisionScripts
         await s.ReleaseLaterAsync(commit, seconds: 10);
         await s.ReplyAsync(rollback);
         await s.SettleAsync(first);
+    }
+
+    private static async Task NewerRunAsync(Script s)
+    {
+        s.Traits = Traits.MigratesStore;
+        await s.SaveAsync(s.Version());
+        s.World.Models[Module].Abandon(); // It does not follow a change from a directory to a package.
+        var copy = s.Hold(SetCopies);
+        s.World.Operator.Publish(s.Version(storeVersion: 2));
+        _ = s.World.Operator.ReloadAsync(s.Active, Module);
+        await s.ReachAsync(copy);
+
+        // The directory gets older code again, which does not load.
+        s.World.Operator.Publish(s.Version(change: static code => code with { IsBroken = true }));
+        _ = s.World.Operator.ReloadAsync(s.Active, Module);
+        await s.WaitAsync(2);
+        s.Traits = Migrating;
+        var (package, commit) = (s.Version(), s.Hold(SetPackage));
+        _ = s.Send(new Order.Upgrade(package) { IsFirst = true });
+        await s.ReleaseLaterAsync(copy, seconds: 3);
+        await s.ReleaseLaterAsync(commit);
+        await s.UntilAsync(() => s.Serving?.Code == package, "the start of the package");
+    }
+
+    private static async Task UnknownVersionAsync(Script s)
+    {
+        var (upgrade, _) = await s.BeginWatchedMigrationAsync();
+        s.World.Models[Module].Abandon();
+        s.World.Monitors.Set($"mgr/.store-versions/{Module}", "damaged");
+        s.Serving!.Crash();
+        var reply = await s.ReplyAsync(upgrade, Errno.Invalid);
+        Expect(reply.Status.Contains("not rolled back", StringComparison.Ordinal), "no undo", reply.Status);
     }
 
     private static async Task LateVersionAsync(Script s)

@@ -14,6 +14,8 @@ internal static class HostScripts
         ("a previous package that has never run may migrate up to the installed store_version", UnusedPreviousPackageAsync),
         ("a previous package does not migrate beyond the installed store_version", NewerPreviousPackageAsync),
         ("a warm run of a package that the cluster has dropped does not start", DroppedPackageAsync),
+        ("a run that waits for its predecessor does not start after its rollback", RollbackBeforeStartAsync),
+        ("a run that stores its deferred writes does not start after its rollback", RollbackDuringDeferredWritesAsync),
         ("a module fails while 'module wait' waits for the monitors", FailureDuringWaitAsync),
         ("a standby becomes active while its warm run saves old state", WarmShutdownAsync),
         ("a manager with a bad disk decides to fail over during a long monitor outage", YieldInOutageAsync),
@@ -65,6 +67,37 @@ internal static class HostScripts
         s.FailOver(isFinal: true);
         await s.WaitAsync(30);
         Expect(s.Serving is null, "no run", s.Serving);
+    }
+
+    private static async Task RollbackBeforeStartAsync(Script s)
+    {
+        await s.InstallAsync(s.Version());
+        var shutdown = s.Hold("notes 1 shutdown");
+        _ = s.Send(new Order.Upgrade(s.Version(change: static code => code with { Option = "1" })) { WatchSeconds = 0 });
+        await RollBackAtAsync(s, shutdown);
+    }
+
+    private static async Task RollbackDuringDeferredWritesAsync(Script s)
+    {
+        await s.InstallAsync(
+            s.Version(), s.Version(change: static code => code with { Option = "1", Level = Code.DeferringLevel, WritesWhileLoading = true }));
+        var write = s.Hold("set mgr/notes/loaded");
+        _ = s.World.Operator.ReloadAsync(s.Active, Module);
+        await RollBackAtAsync(s, write);
+    }
+
+    /// <summary>Version 1 is slow to load, so version 2 could start meanwhile. The rule for dropped versions applies.</summary>
+    private static async Task RollBackAtAsync(Script s, Breakpoints.Breakpoint held)
+    {
+        await s.ReachAsync(held);
+        var (commit, load) = (s.Hold($"{SetPackage} done"), s.Hold("notes 1 initialize"));
+        var rollback = s.Send(new Order.Rollback(Module));
+        await s.ReachAsync(commit);
+        commit.Release();
+        await s.ReleaseLaterAsync(held, seconds: 0.5);
+        await s.ReleaseLaterAsync(load);
+        await s.ReplyAsync(rollback, errno: 0);
+        await s.SettleAsync();
     }
 
     private static async Task FailureDuringWaitAsync(Script s)
@@ -154,11 +187,18 @@ internal static class HostScripts
         await StartJobAsync(s);
         var job = s.World.History.Jobs.Unfinished[0].Id;
         s.World.Operator.Disable(JobOperator.Module);
+
+        // The next manager stores the job under a new key, which the purge has not listed.
+        s.FailOver();
+        await s.WaitAsync(10);
         var deletion = s.Hold(@"rm mgr/\.jobs/\S+");
         var purge = s.Send(new Order.Purge(JobOperator.Module));
         await s.ReachAsync(deletion);
+        var write = s.Hold(@"set mgr/\.jobs/\S+");
         _ = s.Call(new JsonObject { ["prefix"] = "module job resume", ["module"] = JobOperator.Module, ["job"] = job });
-        await s.ReleaseLaterAsync(deletion, seconds: 1);
+        await s.ReachAsync(write);
+        deletion.Release();
+        await s.ReleaseLaterAsync(write);
         await s.ReplyAsync(purge, errno: 0);
         await s.WaitAsync(10);
     }

@@ -20,6 +20,7 @@ internal static class LockScripts
         ("a resent upgrade that was undone meanwhile does not run again", ResentUpgradeAsync),
         ("a rollback during an undo that the next manager finishes goes back once", UndoAfterFailoverAsync),
         ("a package that loses its trust during the command is not committed", TrustAsync),
+        ("a rollback does not load a package that is no longer trusted", UntrustedRollbackAsync),
         ("a module that is enabled while a purge waits for the lock keeps running", EnabledBeforePurgeAsync),
         ("a module that is enabled while it stops for a purge is not purged", EnabledWhileStoppingAsync),
         ("a module that is enabled just before the commit of a purge waits for it", EnabledAtCommitAsync),
@@ -105,6 +106,16 @@ internal static class LockScripts
         await s.SettleAsync(first);
     }
 
+    private static async Task UntrustedRollbackAsync(Script s)
+    {
+        await s.InstallAsync(s.Version(), s.Version());
+        await s.ReplyAsync(s.Call(new JsonObject { ["prefix"] = "module trust require", ["state"] = "on" }), errno: 0);
+        s.World.Disturb(); // The model knows no signatures.
+        var runs = s.World.History.Runs.Count;
+        await s.FailAsync(new Order.Rollback(Module), Errno.PermissionDenied);
+        Expect(s.World.History.Runs.Count == runs, "no trial load");
+    }
+
     private static async Task EnabledBeforePurgeAsync(Script s)
     {
         await s.InstallAsync(s.Version(), s.Version());
@@ -127,9 +138,11 @@ internal static class LockScripts
     {
         await s.InstallAsync(s.Version());
         var (run, shutdown) = (s.Serving!, s.Hold("notes 1 shutdown"));
+        Breakpoints.Breakpoint[] notifications = [s.Hold("modules changed"), s.Hold("modules changed")];
         s.World.Operator.Disable(Module);
         var purge = s.Send(new Order.Purge(Module));
         await s.ReachAsync(shutdown);
+        Array.ForEach(notifications, static notification => notification.Release());
         Expect(run.ShutdownReason == "disable", "the reason 'disable'", run.ShutdownReason);
         s.World.Operator.Enable(Module);
         await s.ReleaseLaterAsync(shutdown, seconds: 1);
@@ -152,8 +165,7 @@ internal static class LockScripts
 
     private static async Task PurgeDuringWriteAsync(Script s, string pattern)
     {
-        // For a schedule, this is the record of a finished run. The one before the run would keep the module from being called.
-        var write = s.Hold(pattern, skip: pattern.Contains("schedules", StringComparison.Ordinal) ? 2 : 0);
+        var write = s.Hold(pattern);
         await HostScripts.StartJobAsync(s);
         await s.ReachAsync(write);
         s.World.Operator.Disable(JobOperator.Module);
