@@ -41,14 +41,13 @@ internal sealed class Manager(World world, string name) : IRuntime
 
     public async Task<IRunner> StartAsync(RunnerStart start, CancellationToken cancellationToken)
     {
-        var isViewBehind = Term!.View.IsBehind;
         await world.DelayUpToAsync(0.2).WaitAsync(cancellationToken);
         if (world.Versions[start.Plugin.Version].Has(Traits.WritesFileWhileLoading))
         {
             Disk.ProbeWrite(start.Plugin.Folder);
         }
 
-        return new SimulatedRunner(world, Term, start) { WasLoadedOnOldView = isViewBehind };
+        return new SimulatedRunner(world, Term!, start);
     }
 
     private async Task RunTermAsync(string stateDirectory)

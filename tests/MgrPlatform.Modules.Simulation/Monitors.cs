@@ -65,6 +65,11 @@ internal sealed class Monitors(World world)
         var old = module is null ? null : FindInstallation(module);
         NoteCommit(key);
         Store = Store.With(key, value);
+        if (value?.Contains("migrating_from", StringComparison.Ordinal) == true && !AcceptsLateWrites)
+        {
+            Acknowledged = Commits; // A limit of the host, which the README describes.
+        }
+
         if (module is not null && FindInstallation(module) is { } record)
         {
             world.Upgrades.RecordChanged(module, old, record);

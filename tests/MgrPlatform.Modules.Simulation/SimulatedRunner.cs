@@ -40,9 +40,6 @@ internal sealed class SimulatedRunner : IRunner
     /// <summary>Its constructor has not returned yet.</summary>
     public bool IsLoading { get; set; } = true;
 
-    /// <summary>The host has chosen this code while a commit was still on its way to this manager.</summary>
-    public bool WasLoadedOnOldView { get; init; }
-
     /// <summary>It has started on a disk on which its <c>serve</c> fails.</summary>
     public bool WillFailInServe { get; set; }
 

@@ -14,8 +14,6 @@ internal sealed class View(World world)
 
     public KeySnapshot Options { get; private set; } = world.Monitors.Options;
 
-    public bool IsBehind => _coming.Count > 0;
-
     public void Receive(BackendEvent change)
     {
         if (change is BackendEvent.ModulesChanged)
