@@ -121,6 +121,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             case "migrate_store":
                 run.IsMigrating = true;
                 await MigrateAsync();
+                run.HasMigrated = true;
                 world.Models[Code.Name].Migrated(run);
                 break;
             case "import_state":

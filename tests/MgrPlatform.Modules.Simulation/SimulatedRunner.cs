@@ -51,6 +51,9 @@ internal sealed class SimulatedRunner : IRunner
 
     public bool IsMigrating { get; set; }
 
+    /// <summary>Its migration step has returned, which the host may or may not have recorded yet.</summary>
+    public bool HasMigrated { get; set; }
+
     public bool IsInStep { get; set; }
 
     public TimeSpan? StartedAt { get; set; }
@@ -63,8 +66,8 @@ internal sealed class SimulatedRunner : IRunner
 
     public bool IsDisabledByOperator { get; set; }
 
-    /// <summary>The host decides on a start before the run's hand-over, during which the record can still change.</summary>
-    public bool WasDroppedLongAgo => _world.Upgrades.WasDroppedBefore(Code, _module.PreparingSince);
+    /// <summary>The host decides on a start before the run's hand-over, and learns of a changed record only after its lag.</summary>
+    public bool WasDroppedLongAgo => _world.Upgrades.WasDroppedBefore(Code, _module.PreparingSince - TimeSpan.FromSeconds(_world.ViewLag));
 
     public bool Hangs { get; private set; }
 

@@ -128,7 +128,7 @@ internal sealed class OperatorModel(World world, string module)
     /// <summary>Called for each commit of a run's write.</summary>
     public void Wrote(SimulatedRunner run, string before, string after)
     {
-        RequireData(run, before, run.IsMigrating, "a run writes to other data than the commands have left");
+        RequireData(run, before, run.HasMigrated ? null : run.IsMigrating, "a run writes to other data than the commands have left");
         _states = [.. _states.Select(state => state with { Data = state.Data with { Keys = after } })];
         _pastKeys.Add(after);
     }
@@ -211,12 +211,13 @@ internal sealed class OperatorModel(World world, string module)
         }
     }
 
-    private void RequireData(SimulatedRunner run, string keys, bool isMigrating, string rule)
+    /// <param name="isMigrating">Null accepts both whole and partly migrated data.</param>
+    private void RequireData(SimulatedRunner run, string keys, bool? isMigrating, string rule)
     {
         Explore();
         Require(
             state => state.Data.Keys == keys && state.Data.Version == run.Code.StoreVersion
-                && state.Data.MigratingFrom is not null == isMigrating,
+                && state.Data.MigratingFrom is null != isMigrating,
             rule,
             $"{run} finds [{keys}]");
     }
