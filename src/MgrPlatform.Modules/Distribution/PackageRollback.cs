@@ -23,6 +23,7 @@ internal sealed class PackageRollback(
         var seen = PackageRecords.Installations.Find(env.Backend.Store, module).Value
             ?? (await store.ReadAsync(client.Token)).Find(module) ?? throw PackageInstaller.NotInstalled(module);
         var isChangePending = seen.Change is { } id && PendingChange.Find(env.Backend.Store, module)?.Id == id;
+        var shown = from ?? seen.Current.Version;
         from ??= seen.RolledBackFrom is { } undone && (undone == watched || isChangePending) ? undone : seen.Current.Version;
         if (seen.Previous is { } expected && PackageVersion.AreSame(from, seen.Current.Version))
         {
@@ -36,6 +37,7 @@ internal sealed class PackageRollback(
             await planner.RequireWholeDataAsync(module, client.Token);
             var records = await store.ReadAsync(client.Token);
             var old = records.Find(module) ?? throw PackageInstaller.NotInstalled(module);
+            from = PackageVersion.AreSame(from, old.Current.Version) ? shown : from; // An undone version can be installed again.
             if (!PackageVersion.AreSame(from, old.Current.Version) || old.Previous is not { } previous)
             {
                 return await RepeatAsync(module, old, from, order, cancellationToken);

@@ -7,9 +7,6 @@ internal sealed record Attempt(Order Order, Term Term, int? SeenVersion)
     /// <summary>The upgrades whose clients were still waiting for this manager's reply.</summary>
     public IReadOnlyList<Code> OpenUpgrades { get; set; } = [];
 
-    /// <summary>Another rollback was still in progress.</summary>
-    public bool FollowsRollback { get; set; }
-
     /// <summary>Its place in <see cref="Expectation.Acted"/>.</summary>
     public ulong Bit { get; set; }
 

@@ -130,9 +130,6 @@ internal sealed record Expectation
         }
 
         var meant = order.From?.Version ?? attempt.SeenVersion ?? Installed.Code.Version;
-
-        // A rollback whose code does not load is taken back, but the sender may have seen its result.
-        meant = order.From is null && attempt.FollowsRollback && meant == previous.Code.Version ? Installed.Code.Version : meant;
         var isOvertaken = order.From is null && Undone is not null && attempt.OpenUpgrades.Contains(Undone);
         return meant != Installed.Code.Version || isOvertaken
             ? []

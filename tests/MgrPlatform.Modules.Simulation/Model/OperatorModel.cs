@@ -70,7 +70,6 @@ internal sealed class OperatorModel(World world, string module)
             .. _open.Where(other => other.Term == attempt.Term && other is { HasMetFailure: false, IsResent: false })
                 .Select(static other => other.Order).OfType<Order.Upgrade>().Select(static upgrade => upgrade.Code),
         ];
-        attempt.FollowsRollback = _open.Exists(static other => other.Order is Order.Rollback);
         _open.Add(attempt);
         if (attempt.Order is Order.Import import)
         {

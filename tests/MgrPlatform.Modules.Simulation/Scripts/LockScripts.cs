@@ -19,6 +19,7 @@ internal static class LockScripts
         ("an upgrade waits for a watch", SecondUpgradeAsync),
         ("a resent upgrade that was undone meanwhile does not run again", ResentUpgradeAsync),
         ("a rollback during an undo that the next manager finishes goes back once", UndoAfterFailoverAsync),
+        ("a rollback does not undo a version that is installed again while it waits", ReinstalledAsync),
         ("a package that loses its trust during the command is not committed", TrustAsync),
         ("a rollback does not load a package that is no longer trusted", UntrustedRollbackAsync),
         ("a module that is enabled while a purge waits for the lock keeps running", EnabledBeforePurgeAsync),
@@ -90,6 +91,21 @@ internal static class LockScripts
         var rollback = s.Send(new Order.Rollback(Module));
         await s.ReleaseLaterAsync(attempt);
         await s.ReplyAsync(rollback);
+        await s.SettleAsync(second);
+    }
+
+    private static async Task ReinstalledAsync(Script s)
+    {
+        var (first, second) = (s.Version(), s.Version(storeVersion: 2));
+        await s.InstallAsync(first, second);
+        var restore = s.Hold(WriteKey);
+        _ = s.Send(new Order.Rollback(Module) { RestoresData = true });
+        await s.ReachAsync(restore);
+        _ = s.Send(new Order.Upgrade(second));
+        await s.WaitAsync(2);
+        var rollback = s.Send(new Order.Rollback(Module) { RestoresData = true });
+        await s.ReleaseLaterAsync(restore, seconds: 2);
+        await s.ReplyAsync(rollback, Errno.Stale);
         await s.SettleAsync(second);
     }
 
