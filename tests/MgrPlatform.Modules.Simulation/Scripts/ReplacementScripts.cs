@@ -21,6 +21,7 @@ internal static class ReplacementScripts
         ("an import stops the module before its commit", StopBeforeImportAsync),
         ("an import of a later version or during a watch is refused", RefusedImportAsync),
         ("an import that is resent before it is made runs once", ResentEarlyAsync),
+        ("a resent import that was never finished runs again", ResentUnfinishedAsync),
         ("an import takes over from a failed restore, also after a failover", TakeOverAsync),
         ("an import that the last manager commits late stops the module", LateImportAsync),
         ("a finished change is not repeated on a lagging view", FinishedChangeAsync),
@@ -142,6 +143,20 @@ internal static class ReplacementScripts
         await s.WaitAsync(20);
         Expect(again.Event is null, "no second import");
         await s.SettleAsync();
+    }
+
+    private static async Task ResentUnfinishedAsync(Script s)
+    {
+        await s.InstallAsync(s.Version());
+        s.World.Operator.Disable(Module);
+        var resend = s.Hold("client: resend");
+        s.Hold($"mgr.y: {WriteKey}").FailOnArrival();
+        var first = s.Import();
+        await s.FailOverAtAsync($"{SetChange} done", first);
+        await s.SucceedAsync(s.Import());
+        resend.Release();
+        var seen = await s.SettleAsync();
+        Expect(seen.Data == first.Data, "the data of the resent import", seen);
     }
 
     private static async Task TakeOverAsync(Script s)

@@ -145,15 +145,16 @@ internal sealed partial class PendingChanges(HostEnvironment env, FeatureRegistr
             record = await KeepPresentAsync(module, copies, change, wanted, cancellationToken) is { } copy ? record.With(copy) : record;
         }
 
-        if (change.Request is { } request)
-        {
-            record = record with { Imports = [.. (record.Imports ?? []).Prepend(request).Distinct().Take(RememberedImports)] };
-        }
-
         await copies.UpdateAsync(record, cancellationToken);
         version = version with { Format = StoreVersionRecord.ReplacingFormat };
         await StoreVersionRecord.Records.PutAsync(env.Backend, module, version, cancellationToken);
         await copies.Store.ReplaceAsync(wanted, cancellationToken);
+        if (change.Request is { } request)
+        {
+            // Not earlier, because another import can take the place of one that fails halfway.
+            string[] imports = [.. (record.Imports ?? []).Prepend(request).Distinct().Take(RememberedImports)];
+            await copies.UpdateAsync(record with { Imports = imports }, cancellationToken);
+        }
 
         // The state that the last run had in memory belongs to the data that is gone.
         var agent = modules.Find(module);
