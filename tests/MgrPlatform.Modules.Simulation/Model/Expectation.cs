@@ -28,7 +28,7 @@ internal sealed record Expectation
     /// <summary>One bit for each open <see cref="Attempt"/> that has taken effect.</summary>
     public ulong Acted { get; init; }
 
-    /// <summary>The bits of the imports that have taken effect, also before they were resent. A purge also deletes the manager's memory of them.</summary>
+    /// <summary>The bits of the imports that have taken effect, also before they were resent. A purge forgets them.</summary>
     public ulong Imported { get; init; }
 
     public IEnumerable<Copy> AllCopies

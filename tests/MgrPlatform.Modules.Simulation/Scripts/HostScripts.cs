@@ -80,7 +80,8 @@ internal static class HostScripts
     private static async Task RollbackDuringDeferredWritesAsync(Script s)
     {
         await s.InstallAsync(
-            s.Version(), s.Version(change: static code => code with { Option = "1", Level = Code.DeferringLevel, WritesWhileLoading = true }));
+            s.Version(),
+            s.Version(change: static code => code with { Option = "1", Level = Code.DeferringLevel, WritesWhileLoading = true }));
         var write = s.Hold("set mgr/notes/loaded");
         _ = s.World.Operator.ReloadAsync(s.Active, Module);
         await RollBackAtAsync(s, write);
