@@ -172,8 +172,13 @@ export class Cluster {
   setReply(
     command: string | Record<string, unknown>, output?: unknown, options?: { daemon?: string; errno?: number; message?: string },
   ): Promise<void>;
-  /** Calls a route of the module. The body is sent as JSON. */
-  request(method: string, path: string, body?: unknown): Promise<ClusterResponse>;
+  /**
+   * Calls a route of the module, by default with a full key named `test`. The body is sent as JSON. The status is 403 if the key lacks
+   * the route's permission.
+   */
+  request(
+    method: string, path: string, body?: unknown, key?: { caller?: string; keyKind?: 'full' | 'read_only' | 'module' },
+  ): Promise<ClusterResponse>;
   /** Returns the value of a series or the sum of a histogram, or null if the series does not exist. */
   metric(name: string, labels?: Record<string, string | number>): Promise<number | null>;
   /** Moves the clock by a duration such as `1h30m`, and runs the schedules and job steps that become due. */

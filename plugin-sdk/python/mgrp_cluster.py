@@ -89,9 +89,12 @@ class Cluster:
         """Set the module's reply to a prefix, or to a command with these arguments. Output other than a string is sent as JSON."""
         self._call("set_reply", command=command, output=output, daemon=daemon, errno=errno, message=message)
 
-    def request(self, method: str, path: str, body: Any = None) -> ClusterResponse:
-        """Call a route of the module. The body is sent as JSON."""
-        response = self._call("request", method=method, path=path, body=body)
+    def request(self, method: str, path: str, body: Any = None, *, caller: str = "test", key_kind: str = "full") -> ClusterResponse:
+        """Call a route of the module with a key of this name and kind: "full", "read_only" or "module". The body is sent as JSON.
+
+        The status is 403 if the key lacks the route's permission.
+        """
+        response = self._call("request", method=method, path=path, body=body, caller=caller, key_kind=key_kind)
         return ClusterResponse(response["status"], response["text"])
 
     def metric(self, name: str, /, **labels: Union[str, int]) -> Optional[float]:

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace MgrPlatform.PluginSdk.Testing;
@@ -78,10 +79,22 @@ public sealed class Cluster : IAsyncDisposable
             ["message"] = message,
         });
 
-    /// <summary>Calls a route of the module. The body is sent as JSON.</summary>
-    public async Task<(int Status, string Text)> RequestAsync(string method, string path, JsonNode? body = null)
+    /// <summary>Calls a route of the module with a full key named <c>test</c>. The body is sent as JSON.</summary>
+    public Task<(int Status, string Text)> RequestAsync(string method, string path, JsonNode? body = null) =>
+        RequestAsAsync("test", ApiKeyKind.Full, method, path, body);
+
+    /// <summary>Calls a route with a key of this name and kind. The status is 403 if the key lacks the route's permission.</summary>
+    public async Task<(int Status, string Text)> RequestAsAsync(
+        string caller, ApiKeyKind keyKind, string method, string path, JsonNode? body = null)
     {
-        var call = new JsonObject { ["method"] = method, ["path"] = path, ["body"] = body?.DeepClone() };
+        var call = new JsonObject
+        {
+            ["method"] = method,
+            ["path"] = path,
+            ["body"] = body?.DeepClone(),
+            ["caller"] = caller,
+            ["key_kind"] = JsonNamingPolicy.SnakeCaseLower.ConvertName(keyKind.ToString()),
+        };
         var response = await CallAsync("request", call).ConfigureAwait(false);
         return ((int)response!["status"]!, (string)response["text"]!);
     }

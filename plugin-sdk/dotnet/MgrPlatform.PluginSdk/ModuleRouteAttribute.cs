@@ -32,7 +32,10 @@ public sealed class ModuleRouteAttribute(string method, string path) : Attribute
     /// <summary>The path, with parameters in braces.</summary>
     public string Path { get; } = path;
 
-    /// <summary>What the API key needs: <c>r</c> or <c>rw</c>. The default is <c>r</c> for GET, and <c>rw</c> otherwise.</summary>
+    /// <summary>
+    /// What the API key needs: <c>r</c>, <c>rw</c> or, since version 0.10.0, <c>admin</c>, which only a full key has. The default is
+    /// <c>r</c> for GET, and <c>rw</c> otherwise.
+    /// </summary>
     public string? Permission { get; init; }
 
     /// <summary>One sentence for the OpenAPI document.</summary>

@@ -20,6 +20,9 @@ public sealed record RouteCall(string Module, string Method, string Path)
     /// <summary>The name of the API key that made the request.</summary>
     public string Caller { get; init; } = "";
 
+    /// <summary>The kind of that key. A route with the permission <c>admin</c> needs a full key, and <see cref="MayWrite"/>.</summary>
+    public ApiKeyKind KeyKind { get; init; }
+
     /// <summary>Whether the caller may use routes with the permission <c>rw</c>.</summary>
     public bool MayWrite { get; init; }
 }

@@ -19,6 +19,7 @@ public sealed class RouteRequest
         Method = Replies.Text(message, "method") ?? "";
         Path = Replies.Text(message, "path") ?? "";
         Caller = Replies.Text(message, "caller") ?? "";
+        KeyKind = RouteJson.KeyKind(message);
         Parameters = Replies.Pairs(message, "params").ToDictionary(StringComparer.Ordinal);
         Query = RouteJson.Query(message, ignoresCase: rules.BindsRequests);
         Headers = RouteJson.Headers(message);
@@ -35,6 +36,9 @@ public sealed class RouteRequest
 
     /// <summary>The name of the API key that made the request.</summary>
     public string Caller { get; }
+
+    /// <summary>The kind of that key. Since version 0.10.0.</summary>
+    public ApiKeyKind KeyKind { get; }
 
     /// <summary>The values of the path's parameters.</summary>
     public IReadOnlyDictionary<string, string> Parameters { get; }

@@ -158,9 +158,11 @@ class Mgr {
     return answer.value;
   }
 
-  async callRoute(module, method, path, { query = {}, headers = {}, body = '', caller = this.name, mayWrite = false, timeout } = {}) {
+  async callRoute(module, method, path, request = {}) {
+    const { query = {}, headers = {}, body = '', caller = this.name, keyKind, mayWrite = false, timeout } = request;
     const response = await this.#call('call_route', {
       module, method, path, caller,
+      ...(keyKind !== undefined && { key_kind: keyKind }),
       query: Object.fromEntries(Object.entries(query).map(([name, values]) => [name, [values].flat()])),
       headers: Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value])),
       body_base64: Buffer.from(body).toString('base64'),

@@ -62,8 +62,8 @@ function declareRoutes(routes, handlerOf) {
     }
     const handler = handlerOf(route, `route "${key}"`);
     const perm = route.perm ?? (method === 'GET' ? 'r' : 'rw');
-    if (perm !== 'r' && perm !== 'rw') {
-      throw new TypeError(`route "${key}": perm is "${perm}"; it must be "r" or "rw"`);
+    if (!['r', 'rw', 'admin'].includes(perm)) {
+      throw new TypeError(`route "${key}": perm is "${perm}"; it must be "r", "rw" or "admin"`);
     }
     const unknown = unknownProperties(route, ['desc', 'perm', 'handler']);
     declared.set(key, { handler, declaration: { method, path, desc: route.desc ?? '', perm, ...unknown } });
@@ -88,6 +88,7 @@ function requestOf(sent, signal, rules) {
     query: new URLSearchParams(query),
     headers: sent.headers ?? {},
     caller: sent.caller,
+    keyKind: sent.key_kind ?? 'unknown',
     deadlineMs: sent.deadline_ms,
     signal,
     body,

@@ -14,6 +14,8 @@ export interface RouteRequest<S extends string = string> {
   readonly body: Buffer;
   /** The name of the client's API key. */
   readonly caller: string;
+  /** The kind of that key, or `unknown` if it was not reported. Since version 0.10.0. */
+  readonly keyKind: 'full' | 'read_only' | 'module' | 'unknown';
   /** The client waits no longer than this. */
   readonly deadlineMs: number | undefined;
   /** Aborted when the response is no longer needed. */
@@ -33,8 +35,8 @@ export type RouteBody = string | Uint8Array | object | number | boolean | null |
 export interface Route<S extends string, M> {
   /** One sentence for the OpenAPI document. */
   desc?: string;
-  /** What the client's key needs. The default is `r` for GET and `rw` for other methods. */
-  perm?: 'r' | 'rw';
+  /** What the client's key needs. The default is `r` for GET and `rw` for other methods. Only a full key has `admin`. */
+  perm?: 'r' | 'rw' | 'admin';
   /**
    * A `RouteError` gives its status. From level 0.9, a `CommandError` gives the status for its errno value. Any other exception gives
    * status 500, and its stack trace goes to the module's log.
@@ -64,7 +66,9 @@ export interface RouteCall {
   body?: string | Uint8Array;
   /** The default is this module's name. */
   caller?: string;
-  /** Must be true for a route with the permission `rw`. */
+  /** Must be `full` for a route with the permission `admin`. */
+  keyKind?: 'full' | 'read_only' | 'module';
+  /** Must be true for a route with the permission `rw` or `admin`. */
   mayWrite?: boolean;
   /** In milliseconds. */
   timeout?: number;

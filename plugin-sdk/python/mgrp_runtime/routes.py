@@ -44,6 +44,8 @@ class Request:
         """The body as bytes."""
         self.caller: str = params.get("caller") or ""
         """The name of the API key."""
+        self.key_kind: str = params.get("key_kind") or "unknown"
+        """The kind of that key: "full", "read_only", "module" or, if it was not reported, "unknown". Since version 0.10.0."""
 
     @property
     def text(self) -> str:
@@ -117,15 +119,15 @@ def route(method: str, path: str, *, perm: str | None = None) -> Callable[[_F], 
     The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, what a command returns, or any
     other value as JSON. From level 0.9, an `ErrorResponse` gives the status for its errno value. Any other exception gives status 500,
     and its traceback goes to the module's log. `perm` is what the caller's key needs: by default "r" for GET, and "rw" for the other
-    methods.
+    methods. Since version 0.10.0, "admin" allows only full keys.
     """
     verb = str(method).upper()
     if verb not in _METHODS:
         raise ValueError("the method of a route must be one of %s, not %r" % (", ".join(_METHODS), method))
     if not path.startswith("/"):
         raise ValueError("the path of a route must start with a slash: %r" % path)
-    if perm not in (None, "r", "rw"):
-        raise ValueError("the perm of a route must be 'r' or 'rw', not %r" % perm)
+    if perm not in (None, "r", "rw", "admin"):
+        raise ValueError("the perm of a route must be 'r', 'rw' or 'admin', not %r" % perm)
 
     def decorate(function: _F) -> _F:
         if inspect.iscoroutinefunction(function):
@@ -137,16 +139,18 @@ def route(method: str, path: str, *, perm: str | None = None) -> Callable[[_F], 
 
 
 def call_route(module: str, method: str, path: str, *, query: Mapping[str, Sequence[str]] | None = None,
-               headers: Mapping[str, str] | None = None, body: bytes = b"", caller: str = "", may_write: bool = False) -> Response:
+               headers: Mapping[str, str] | None = None, body: bytes = b"", caller: str = "", may_write: bool = False,
+               key_kind: str | None = None) -> Response:
     """Call a route of another module, as `rest` does. Needs the capability "call_routes", and raises HostError on failure.
 
-    `path` is percent-encoded.
+    `path` is percent-encoded. A route with the permission "admin" needs `may_write` and `key_kind="full"`.
     """
     return Response.from_wire(current().call_route({
         "module": module, "method": method.upper(), "path": path,
         "query": {name: [values] if isinstance(values, str) else list(values) for name, values in (query or {}).items()},
         "headers": {name.lower(): value for name, value in (headers or {}).items()},
-        "body_base64": base64.b64encode(body).decode(), "caller": caller, "may_write": may_write}))
+        "body_base64": base64.b64encode(body).decode(), "caller": caller, "may_write": may_write,
+        **({} if key_kind is None else {"key_kind": key_kind})}))
 
 
 def _body_of(message: Mapping[str, Any]) -> bytes:

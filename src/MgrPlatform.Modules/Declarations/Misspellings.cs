@@ -48,9 +48,9 @@ internal sealed class Misspellings
     /// <returns>Whether a misspelled property marks it as secret.</returns>
     public bool CheckOption(JsonElement json, string name) => Find(json, $"the option '{name}'")[Secret].Any(IsSet);
 
-    /// <returns>Whether a misspelled property asks for more than read permission.</returns>
-    public bool CheckRoute(JsonElement json, string name) =>
-        Find(json, $"the route '{name}'")[Permission].Any(static value => $"{value}" != "r");
+    /// <returns>The permissions that misspelled properties ask for.</returns>
+    public IEnumerable<string> CheckRoute(JsonElement json, string name) =>
+        Find(json, $"the route '{name}'")[Permission].Select(static value => $"{value}");
 
     private static bool IsSet(JsonElement value) => value.ValueKind is not (JsonValueKind.False or JsonValueKind.Null);
 

@@ -13,6 +13,7 @@ internal sealed class ForwardedRequest
 {
     public const int MaxBodySize = 8 << 20;
 
+    private const string FullKey = "full";
     private const int MaxPathLength = 8192;
 
     /// <summary>A module must not learn the keys of its callers.</summary>
@@ -29,6 +30,12 @@ internal sealed class ForwardedRequest
         Method = Text(parameters, "method").ToUpperInvariant();
         Path = Text(parameters, "path");
         Caller = Line(OptionalText(parameters, "caller") ?? "");
+        KeyKind = OptionalText(parameters, "key_kind");
+        if (KeyKind is not (null or FullKey or "read_only" or "module"))
+        {
+            throw new ModuleCallException(-Errno.Invalid, $"the kind of key is '{Line(KeyKind)}'; use full, read_only or module");
+        }
+
         MayWrite = Flag(parameters, "may_write");
         _body = Convert.FromBase64String(OptionalText(parameters, "body_base64") ?? "");
         if (_body.Length > MaxBodySize || Path.Length > MaxPathLength)
@@ -59,6 +66,11 @@ internal sealed class ForwardedRequest
 
     /// <summary>The name of the client's API key.</summary>
     public string Caller { get; }
+
+    /// <summary>Null if the forwarding module does not report it.</summary>
+    public string? KeyKind { get; }
+
+    public bool HasFullKey => KeyKind == FullKey;
 
     public bool MayWrite { get; }
 
@@ -102,6 +114,11 @@ internal sealed class ForwardedRequest
         writer.WriteString("route", match.Route.Path);
         writer.WriteString("path", "/" + string.Join('/', match.Segments));
         writer.WriteString("caller", Caller);
+        if (KeyKind is not null)
+        {
+            writer.WriteString("key_kind", KeyKind);
+        }
+
         WriteTexts(writer, "params", match.Parameters);
         WriteTexts(writer, "headers", _headers.Select(static header => (header.Key, header.Value)));
         writer.WriteStartObject("query");

@@ -87,6 +87,13 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
         }
 
         var subject = $"the route '{route.Name}' of module '{request.Module}'";
+
+        // Not EACCES, which invites the sender to repeat the call with write permission.
+        if (route.Permission == RouteDeclaration.Admin && !request.HasFullKey)
+        {
+            throw new ModuleCallException(-Errno.PermissionDenied, $"{subject} is only for administrators; it requires a full API key");
+        }
+
         if (!request.MayWrite)
         {
             throw new ModuleCallException(-Errno.AccessDenied, $"{subject} needs write permission");

@@ -9,9 +9,15 @@ namespace MgrPlatform.Modules.Routes;
 
 /// <summary>An HTTP route as its module declares it.</summary>
 /// <param name="Path">Literal segments and parameters, such as <c>/osds/{id}</c>.</param>
-/// <param name="Permission"><c>r</c> or <c>rw</c>.</param>
+/// <param name="Permission"><c>r</c>, <c>rw</c> or <see cref="Admin"/>.</param>
 internal sealed partial record RouteDeclaration(string Method, string Path, string Description, string Permission) : IDeclaredItem
 {
+    /// <summary>
+    /// Only for full keys. It is a permission and not a member of its own, because an earlier manager refuses to load an unknown
+    /// permission, but would ignore an unknown member.
+    /// </summary>
+    public const string Admin = "admin";
+
     private const int MaxRoutes = 200;
     private const int MaxPathLength = 256;
     private const int MaxSchemaLength = 64 << 10;
@@ -73,13 +79,15 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
 
         var where = $"routes[{index}] ('{path}').";
         var method = Choice(json, "method", where, ["GET", "POST", "PUT", "PATCH", "DELETE"]);
-        var permission = Choice(json, "perm", where, ["r", "rw"], method == "GET" ? "r" : "rw");
+        var permission = Choice(json, "perm", where, ["r", "rw", Admin], method == "GET" ? "r" : "rw");
         var route = new RouteDeclaration(method, path, Text(json, "desc", where, ""), permission)
         {
             BodySchema = ReadSchema(json, where),
         };
         RefuseDuplicates(route.Segments.Where(IsParameter), $"route '{route.Name}': the parameter");
-        return misspellings.CheckRoute(json, route.Name) ? route with { Permission = "rw" } : route;
+        string[] asked = [permission, .. misspellings.CheckRoute(json, route.Name)];
+        var strictest = Array.TrueForAll(asked, static value => value == "r") ? "r" : "rw";
+        return route with { Permission = asked.Contains(Admin) ? Admin : strictest };
     }
 
     /// <summary>All modules share the OpenAPI document, so a schema that could not be written there is refused.</summary>

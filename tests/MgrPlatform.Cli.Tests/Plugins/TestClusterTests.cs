@@ -3,6 +3,7 @@ using MgrPlatform.Cli.Scaffold;
 using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
+using ApiKeyKind = MgrPlatform.PluginSdk.ApiKeyKind;
 
 namespace MgrPlatform.Cli.Tests.Plugins;
 
@@ -55,6 +56,59 @@ public sealed class TestClusterTests
 
         Assert.Contains("the value of 'samples' is too long: it has 80000 bytes", error.Message, StringComparison.Ordinal);
         Assert.Contains("split it over several keys", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_test_names_the_caller_and_its_kind_of_key()
+    {
+        const string Routes = """
+
+                @route("POST", "/who")
+                def who(self, request): return f"{request.caller} {request.key_kind}"
+                @route("GET", "/admin", perm="admin")
+                def admin(self): return "granted"
+            """;
+        File.AppendAllText(Path.Combine(_folder, "module.py"), Routes);
+        await using var cluster = await Cluster.StartAsync(_folder);
+
+        Assert.Equal((200, "test full"), await cluster.RequestAsync("POST", "/who"));
+        Assert.Equal((200, "red module"), await cluster.RequestAsAsync("red", ApiKeyKind.Module, "POST", "/who"));
+        Assert.Equal(403, (await cluster.RequestAsAsync("guest", ApiKeyKind.ReadOnly, "POST", "/who")).Status);
+        Assert.Equal(403, (await cluster.RequestAsAsync("red", ApiKeyKind.Module, "GET", "/admin")).Status);
+        Assert.Equal((200, "granted"), await cluster.RequestAsync("GET", "/admin"));
+
+        var python = $"""
+            from mgrp_cluster import Cluster
+            with Cluster("{_folder}") as cluster:
+                print(cluster.request("POST", "/who", caller="red", key_kind="module").text)
+            """;
+        var run = await ToolRun.RunAsync(SdkDirectory.Of("python"), "python3", "-B", "-c", python);
+        Assert.Contains("red module", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_JavaScript_test_names_the_caller_and_its_kind_of_key()
+    {
+        Require.Runtime("node");
+        WriteManifest("""{"name": "probe", "language": "javascript", "sandbox": {}}""");
+        File.WriteAllText(Path.Combine(_folder, "index.mjs"), """
+            import { defineModule } from 'mgrp';
+            export default defineModule({ routes: {
+              'GET /who': { handler: ({ caller, keyKind }) => `${caller} ${keyKind}` },
+              'GET /admin': { perm: 'admin', handler: () => 'granted' },
+            } });
+            """);
+        var script = $$"""
+            import { Cluster } from '{{SdkDirectory.Of("javascript")}}/lib/testing/cluster.js';
+            const cluster = await Cluster.start('.');
+            const asRed = (path) => cluster.request('GET', path, undefined, { caller: 'red', keyKind: 'module' });
+            console.log((await asRed('/who')).text, `${(await asRed('/admin')).status}`, (await cluster.request('GET', '/admin')).text);
+            await cluster.close();
+            """;
+
+        var run = await ToolRun.RunAsync(_folder, "node", "--input-type=module", "-e", script);
+
+        Assert.Contains("red module 403 granted", run.Output, StringComparison.Ordinal);
     }
 
     [Fact]

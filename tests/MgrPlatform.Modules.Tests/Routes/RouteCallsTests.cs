@@ -14,7 +14,8 @@ public sealed class RouteCallsTests : IAsyncLifetime
 {
     private const string Declarations = """
         {"routes": [{"method": "GET", "path": "/osds/{id}"}, {"method": "GET", "path": "/osds/down"}, {"method": "GET", "path": "/"},
-                    {"method": "DELETE", "path": "/osds/{id}"}]}
+                    {"method": "DELETE", "path": "/osds/{id}"}, {"method": "GET", "path": "/admin", "perm": "admin"},
+                    {"method": "GET", "path": "/misspelled", "unknown_properties": {"permission": "admin"}, "valid_properties": ["perm"]}]}
         """;
 
     private readonly FakeHost _host = new();
@@ -58,6 +59,23 @@ public sealed class RouteCallsTests : IAsyncLifetime
     [InlineData("idle", "GET", "/", Errno.TryAgain)]
     public async Task A_refusal_has_its_errno(string module, string method, string path, int errno) =>
         Assert.Equal(-errno, (await RefusalAsync(() => CallAsync(method, path, module, mayWrite: false))).Errno);
+
+    [Theory]
+    [InlineData("/admin", "module", true, Errno.PermissionDenied)]
+    [InlineData("/admin", "read_only", true, Errno.PermissionDenied)]
+    [InlineData("/admin", null, true, Errno.PermissionDenied)]
+    [InlineData("/admin", "full", false, Errno.AccessDenied)]
+    [InlineData("/misspelled", "module", true, Errno.PermissionDenied)]
+    [InlineData("/", "root", true, Errno.Invalid)]
+    public async Task A_route_for_administrators_refuses_all_but_a_full_key(string path, string? keyKind, bool mayWrite, int errno) =>
+        Assert.Equal(-errno, (await RefusalAsync(() => CallAsync("GET", path, mayWrite: mayWrite, keyKind: keyKind))).Errno);
+
+    [Theory]
+    [InlineData("/admin", "full")]
+    [InlineData("/", "module")]
+    [InlineData("/", null)]
+    public async Task A_handler_gets_the_kind_of_key(string path, string? keyKind) =>
+        Assert.Equal(keyKind, (string?)JsonNode.Parse(Body(await CallAsync("GET", path, keyKind: keyKind)))!["key_kind"]);
 
     [Fact]
     public async Task The_sender_needs_the_capability_and_cannot_write_in_observe_mode()
@@ -147,13 +165,18 @@ public sealed class RouteCallsTests : IAsyncLifetime
 
     private static Task<ModuleCallException> RefusalAsync(Func<Task> call) => Assert.ThrowsAsync<ModuleCallException>(call);
 
-    private Task<JsonNode> CallAsync(string method, string path, string module = "flaps", bool mayWrite = true)
+    private Task<JsonNode> CallAsync(string method, string path, string module = "flaps", bool mayWrite = true, string? keyKind = null)
     {
         var parameters = new JsonObject
         {
             ["module"] = module, ["method"] = method, ["path"] = path, ["may_write"] = mayWrite, ["caller"] = "ops",
             ["headers"] = new JsonObject { ["Accept"] = "a", ["Authorization"] = "Bearer b", ["cookie"] = "c" },
         };
+        if (keyKind is not null)
+        {
+            parameters["key_kind"] = keyKind;
+        }
+
         return _host.CallAsync(_rest, "call_route", parameters.ToJsonString());
     }
 }

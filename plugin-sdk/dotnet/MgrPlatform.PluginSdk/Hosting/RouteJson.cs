@@ -7,17 +7,32 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>HTTP requests and responses as the runner protocol writes them.</summary>
 internal static class RouteJson
 {
-    public static JsonObject Of(RouteCall call) => new()
+    private static readonly (ApiKeyKind Kind, string Name)[] KeyKinds =
+        [(ApiKeyKind.Full, "full"), (ApiKeyKind.ReadOnly, "read_only"), (ApiKeyKind.Module, "module")];
+
+    public static JsonObject Of(RouteCall call)
     {
-        ["module"] = call.Module,
-        ["method"] = call.Method,
-        ["path"] = call.Path,
-        ["query"] = new JsonObject(call.Query.Select(static pair => KeyValuePair.Create(pair.Key, ProtocolJson.From(pair.Value)))),
-        ["headers"] = Headers(call.Headers),
-        ["body_base64"] = Convert.ToBase64String(call.Body.Span),
-        ["caller"] = call.Caller,
-        ["may_write"] = call.MayWrite,
-    };
+        var parameters = new JsonObject
+        {
+            ["module"] = call.Module,
+            ["method"] = call.Method,
+            ["path"] = call.Path,
+            ["query"] = new JsonObject(call.Query.Select(static pair => KeyValuePair.Create(pair.Key, ProtocolJson.From(pair.Value)))),
+            ["headers"] = Headers(call.Headers),
+            ["body_base64"] = Convert.ToBase64String(call.Body.Span),
+            ["caller"] = call.Caller,
+            ["may_write"] = call.MayWrite,
+        };
+        if (Array.Find(KeyKinds, known => known.Kind == call.KeyKind).Name is { } kind)
+        {
+            parameters["key_kind"] = kind;
+        }
+
+        return parameters;
+    }
+
+    public static ApiKeyKind KeyKind(JsonElement request) =>
+        Array.Find(KeyKinds, known => known.Name == Replies.Text(request, "key_kind")).Kind;
 
     public static RouteCallResult Result(JsonElement result) =>
         new((int)Replies.Integer(result, "status"), Headers(result), Convert.FromBase64String(Replies.Text(result, "body_base64") ?? ""));

@@ -99,9 +99,9 @@ class Cluster {
     return this.#call({ call: 'set_reply', command, output, daemon, errno, message });
   }
 
-  /** @param {string} method @param {string} path @param {unknown} [body] */
-  request(method, path, body) {
-    return this.#call({ call: 'request', method, path, body });
+  /** @param {string} method @param {string} path @param {unknown} [body] @param {{ caller?: string, keyKind?: string }} [key] */
+  request(method, path, body, { caller, keyKind } = {}) {
+    return this.#call({ call: 'request', method, path, body, caller, key_kind: keyKind });
   }
 
   /** @param {string} name @param {Record<string, string | number>} [labels] */

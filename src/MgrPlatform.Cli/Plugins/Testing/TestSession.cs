@@ -97,7 +97,11 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
             case "metric":
                 return FindMetric(Text("name"), call["labels"] as JsonObject ?? []);
             case "request":
-                var requests = new ModuleRequests(_sync.Manager.Host, module);
+                var requests = new ModuleRequests(_sync.Manager.Host, module)
+                {
+                    Caller = call["caller"] is null ? null : Text("caller"),
+                    KeyKind = call["key_kind"] is null ? null : Text("key_kind"),
+                };
                 var (status, text) = await requests.SendAsync(Text("method"), Text("path"), call["body"], cancellationToken);
                 return new JsonObject { ["status"] = status, ["text"] = text };
             case "set_document":
