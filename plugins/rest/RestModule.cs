@@ -104,8 +104,14 @@ public sealed class RestModule : ServerModule
     public Task<string> CreateKeyAsync(
         [Argument(Description = "The key's name, which clients send as the user name", Example = "grafana")] string keyName,
         CancellationToken cancellationToken,
-        [Argument(Description = "Allow only requests that change nothing", Example = "true")] bool readOnly = false) =>
-        Keys.CreateAsync(keyName, readOnly, cancellationToken);
+        [Argument(Description = "Allow only requests that change nothing", Example = "true")] bool readOnly = false,
+        [Argument(Description = "Allow only the routes of this module", Example = "quotas")] string? module = null,
+        [Argument(Description = "With --module: allow only the routes below this path", Example = "/teams/red")] string? pathPrefix = null,
+        [Argument(Description = "With --module: how long the key is valid", Example = "90d")] string? expires = null)
+    {
+        var scope = KeyScope.FromArguments(module, pathPrefix, readOnly, expires, Host.Time.GetUtcNow());
+        return Keys.CreateAsync(keyName, readOnly, scope, cancellationToken);
+    }
 
     /// <summary>Deletes a key.</summary>
     [ModuleCommand("auth_key_delete", Permission = Admin, Description = "Delete an API key")]
@@ -119,14 +125,7 @@ public sealed class RestModule : ServerModule
 
     /// <summary>Lists the names and creation dates of the keys.</summary>
     [ModuleCommand("auth_key_list", Description = "List the names and creation dates of the API keys")]
-    public JsonObject ListKeys() => new(Keys.List().Select(key => KeyValuePair.Create<string, JsonNode?>(
-        key.Name,
-        key.Created switch
-        {
-            null => new JsonObject { ["created"] = "", ["error"] = $"the record is damaged; run 'ceph auth_key_delete {key.Name}'" },
-            _ when Keys.IsReadOnly(key.Name) => new JsonObject { ["created"] = key.Created, ["read_only"] = true },
-            _ => new JsonObject { ["created"] = key.Created },
-        })));
+    public JsonObject ListKeys() => new(Keys.Names().Select(name => KeyValuePair.Create<string, JsonNode?>(name, Keys.Describe(name))));
 
     /// <inheritdoc/>
     protected override async Task ServeAsync(CancellationToken cancellationToken)
@@ -285,6 +284,7 @@ public sealed class RestModule : ServerModule
             .. ClusterRoutes.Of(cluster), .. CommandRoutes.Of(catalog, Host), .. EventRoutes.Of(_events, Host.Time, draining),
             .. ClusterCommandRoutes.Of(catalog, Host), .. OverviewRoutes.Of(cluster, _status, History, Host.Time),
             .. ModuleRoutes.Of(cluster, History, Host.Time), .. new RouteProxy(Host).Routes, AssessmentRoute.Of(Host),
+            ModuleDocumentRoute.Of(cluster),
         ];
         routes.Add(new RestRoute("GET", RouteScope.Root + "/openapi.json", "This document", async context =>
         {

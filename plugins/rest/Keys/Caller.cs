@@ -1,3 +1,4 @@
+using MgrPlatform.PluginSdk;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -5,9 +6,23 @@ namespace MgrPlatform.Plugins.Rest.Keys;
 
 /// <summary>The key that authenticated a request.</summary>
 /// <param name="Name">Empty when authentication is disabled.</param>
-/// <param name="IsValid">False once the key is deleted or, for a caller without a key, once authentication is enabled.</param>
+/// <param name="IsReadOnly">True for every key but a full one, so that no check for a full key passes a module's key.</param>
+/// <param name="IsValid">False once the key is deleted or expired or, for a caller without a key, once authentication is enabled.</param>
 internal sealed record Caller(string Name, bool IsReadOnly, Func<bool> IsValid)
 {
+    /// <summary>Null unless the key is for one module.</summary>
+    public KeyScope? Scope { get; init; }
+
+    /// <summary>Null unless the key is for one module.</summary>
+    public KeyThrottle? Throttle { get; init; }
+
+    public ApiKeyKind Kind => this switch
+    {
+        { Scope: not null } => ApiKeyKind.Module,
+        { IsReadOnly: true } => ApiKeyKind.ReadOnly,
+        _ => ApiKeyKind.Full,
+    };
+
     public static Caller Of(HttpContext context) => context.Features.GetRequiredFeature<Caller>();
 
     public void RequireFullKey(string what)
@@ -15,6 +30,19 @@ internal sealed record Caller(string Name, bool IsReadOnly, Func<bool> IsValid)
         if (IsReadOnly)
         {
             throw new ProblemException(StatusCodes.Status403Forbidden, $"{what} requires a full API key; key '{Name}' is read-only");
+        }
+    }
+
+    /// <summary>Checks that the key may call a module's route that has the permission <c>rw</c>.</summary>
+    public void RequireRouteWrite(string what)
+    {
+        if (Scope is null)
+        {
+            RequireFullKey(what);
+        }
+        else if (Scope.IsReadOnly)
+        {
+            throw new ProblemException(StatusCodes.Status403Forbidden, $"{what} requires write permission; key '{Name}' is read-only");
         }
     }
 }

@@ -34,6 +34,15 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         }
 
         var caller = isEnabled() ? Identify(context) : Anonymous(context.Request);
+        caller.Throttle?.Admit(context);
+        if (caller.Scope is { } scope && !scope.AllowsTarget(RouteProxy.TargetOf(context)))
+        {
+            throw new ProblemException(
+                StatusCodes.Status403Forbidden,
+                $"key '{caller.Name}' may use only the paths below {RouteProxy.RootOf(scope.Module)}{scope.PathPrefix}, "
+                    + $"which {RouteProxy.DocumentOf(scope.Module)} describes");
+        }
+
         var isRead = HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method);
         if (!isRead && !RouteProxy.Serves(context.Request.Path))
         {

@@ -20,7 +20,8 @@ internal static partial class ReadOnlyAccess
     [
         "/session", "/openapi.json", "/events", "/command", "/command/{**words}", "/request", "/request/{request_id}",
         "/module", "/module/{name}", "/module/{name}/history", "/module/{name}/log", "/module/{name}/option",
-        "/module/{name}/metric", "/module/{name}/schedule", "/module_host", "/page", "/cluster/io_history", "/cluster/full_ratios",
+        "/module/{name}/metric", "/module/{name}/schedule", "/module/{name}/openapi.json",
+        "/module_host", "/page", "/cluster/io_history", "/cluster/full_ratios",
         "/cluster/command", "/cluster/status", "/cluster/osd_usage", "/cluster/pool_growth", "/cluster/pg_history",
         "/cluster/request", "/cluster/request/{request_id}", "/cluster/crush_rule", "/cluster/crush_rule_set",
         "/cluster/mon", "/cluster/mon/{name}", "/cluster/server", "/cluster/server/{fqdn}", "/cluster/pool", "/cluster/pool/{id:int}",

@@ -35,12 +35,18 @@ internal sealed class RouteProxy(ModuleHost host)
 
     public static string RootOf(string module) => $"{RouteScope.Root}/module/{Uri.EscapeDataString(module)}/routes";
 
+    public static string DocumentOf(string module) => $"{RouteScope.Root}/module/{Uri.EscapeDataString(module)}/openapi.json";
+
+    /// <summary>The request's path as the client has sent it, before the server decodes it and resolves dot segments.</summary>
+    public static string TargetOf(HttpContext context) =>
+        context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
+
     public static bool Serves(PathString path) => path.Value?.Split('/') is ["", "api", "v2", "module", _, "routes", ..];
 
     /// <summary>The path below the module's root, still percent-encoded, so that <c>%2F</c> and <c>%252F</c> stay distinct.</summary>
     private static string PathOf(HttpContext context)
     {
-        var target = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
+        var target = TargetOf(context);
         if (!target.StartsWith('/') || RouteHeaderRules.HasDotSegment(target))
         {
             throw ProblemException.BadRequest("the path of a module's route must begin with '/' and must not contain '.' or '..' segments");
@@ -58,8 +64,11 @@ internal sealed class RouteProxy(ModuleHost host)
         return new ProblemException(StatusCodes.Status503ServiceUnavailable, $"{reason}; retry later");
     }
 
-    private async Task<string> FindCliAsync(HttpContext context) =>
-        (await ModuleFeatures.ReadAsync(new ClusterView(host), context.RequestAborted)).Cli;
+    private async Task<string> FindCliAsync(HttpContext context)
+    {
+        var features = await ModuleFeatures.ReadAsync(new ClusterView(host), context.RequestAborted);
+        return Caller.Of(context).Scope is null ? features.Cli : features.PublicCli;
+    }
 
     private async Task ForwardAsync(HttpContext context)
     {
@@ -68,16 +77,21 @@ internal sealed class RouteProxy(ModuleHost host)
         Enter(context, module);
         try
         {
-            await SendAsync(context, module, await CallAsync(context, await ReadAsync(context, module)));
+            await SendAsync(context, module, await CallInTurnAsync(context, await ReadAsync(context, module)));
         }
         catch (ModuleCallException failed)
         {
             await AddErrorHeadersAsync(context, module, failed.Errno);
 
             // An exception's text may hold anything that the module knows, and a read-only key can trigger it.
-            var detail = Math.Abs(failed.Errno) == ErrorCode.InputOutput
-                ? $"the route of module '{module}' failed; for details, run: {await FindCliAsync(context)} module logs {module}"
-                : failed.Message;
+            // The reason why a module does not run can quote such a text, and a module's key may not read the logs.
+            var detail = Math.Abs(failed.Errno) switch
+            {
+                ErrorCode.InputOutput =>
+                    $"the route of module '{module}' failed; for details, run: {await FindCliAsync(context)} module logs {module}",
+                ErrorCode.TryAgain when Caller.Of(context).Scope is not null => $"module '{module}' is not running or is busy; retry later",
+                _ => failed.Message,
+            };
             throw new ProblemException(StatusOf(failed.Errno), detail, failed.Errno);
         }
         finally
@@ -147,25 +161,34 @@ internal sealed class RouteProxy(ModuleHost host)
             Headers = RouteHeaders.OfRequest(request),
             Body = body.GetBuffer().AsMemory(0, (int)body.Length),
             Caller = Caller.Of(context).Name,
+            KeyKind = Caller.Of(context).Kind,
         };
     }
 
     /// <summary>
-    /// Only the manager knows which route matches, so the first attempt has no write permission. If it is denied, the route makes
-    /// changes: the call then requires a full key, is audited, and is repeated with write permission.
+    /// A throttled key keeps its turn until the handler returns or times out, even if the client has left. Otherwise, it could fill the
+    /// module with handlers that ignore the cancellation.
     /// </summary>
-    private async Task<RouteCallResult> CallAsync(HttpContext context, RouteCall call)
+    private Task<RouteCallResult> CallInTurnAsync(HttpContext context, RouteCall call) => Caller.Of(context).Throttle is { } throttle
+        ? throttle.InTurnAsync(() => CallAsync(context, call, CancellationToken.None), context.RequestAborted)
+        : CallAsync(context, call, context.RequestAborted);
+
+    /// <summary>
+    /// Only the manager knows which route matches, so the first attempt has no write permission. If it is denied, the route makes
+    /// changes: the call then requires a key that may write, is audited, and is repeated with write permission.
+    /// </summary>
+    private async Task<RouteCallResult> CallAsync(HttpContext context, RouteCall call, CancellationToken cancellationToken)
     {
         try
         {
-            return await host.CallRouteAsync(call, context.RequestAborted);
+            return await host.CallRouteAsync(call, cancellationToken);
         }
         catch (ModuleCallException refused) when (Math.Abs(refused.Errno) == ErrorCode.AccessDenied)
         {
             var request = $"{call.Method} {RootOf(call.Module)}{call.Path[..Math.Min(call.Path.Length, MaxAuditedPath)]}";
-            Caller.Of(context).RequireFullKey(request);
+            Caller.Of(context).RequireRouteWrite(request);
             await new AuditLog(host).RecordAsync(context, request.Replace("'", "%27", StringComparison.Ordinal));
-            return await host.CallRouteAsync(call with { MayWrite = true }, context.RequestAborted);
+            return await host.CallRouteAsync(call with { MayWrite = true }, cancellationToken);
         }
     }
 

@@ -118,7 +118,12 @@ internal static partial class OpenApiDocument
         var operation = new JsonObject
         {
             ["summary"] = route.Description.Length > 0 ? route.Description : $"{route.Method} {route.Path}",
-            ["description"] = route.Permission == "r" ? "A read-only API key is sufficient." : "Requires a full API key.",
+            ["description"] = route.Permission switch
+            {
+                "r" => "A read-only API key is sufficient.",
+                "rw" => "Requires a full API key, or a key for this module that is not read-only.",
+                _ => "Requires a full API key.",
+            },
             ["tags"] = new JsonArray(route.Module),
             ["parameters"] = PathParameters(route.Path),
         };

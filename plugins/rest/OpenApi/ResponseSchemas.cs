@@ -119,6 +119,7 @@ internal static class ResponseSchemas
         ["/module/{name}/metric"] = "ModuleMetric[]",
         ["/module/{name}/schedule"] = "ModuleSchedule[]",
         ["/module/{name}/option"] = "ModuleOption[]",
+        ["/module/{name}/openapi.json"] = "object",
         ["/openapi.json"] = "object",
     };
 

@@ -1,0 +1,271 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Rest.Keys;
+using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Testing;
+using Microsoft.AspNetCore.Http;
+using static MgrPlatform.Plugins.Rest.Tests.RestFixture;
+
+namespace MgrPlatform.Plugins.Rest.Tests;
+
+/// <summary>Keys for one module.</summary>
+public sealed class ModuleKeyTests
+{
+    private const string Root = "/api/v2/module/quotas/routes";
+    private const string Document = "/api/v2/module/quotas/openapi.json";
+
+    private const string Features = """
+        {"quotas": {"routes": [{"method": "GET", "path": "/teams/{team}", "perm": "r"}, {"method": "GET", "path": "/all", "perm": "r"},
+                               {"method": "POST", "path": "/teams/{team}/write", "perm": "rw"},
+                               {"method": "POST", "path": "/teams/{team}/approve", "perm": "admin"}]},
+         "quotas2": {"routes": [{"method": "GET", "path": "/other", "perm": "r"}]}}
+        """;
+
+    private static readonly string[] Methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"];
+
+    private readonly ConcurrentQueue<RouteCall> _calls = new();
+    private readonly ManualTimeProvider _time = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_key_is_denied_on_every_other_path_with_every_method()
+    {
+        await using var rest = await StartAsync();
+        var token = await CreateAsync(rest, "red");
+        var declared = (await rest.GetAsync("openapi.json"))["paths"]!.AsObject().Select(static path => path.Key).ToList();
+        var paths = declared.Select(static path => string.Join('/', path.Split('/').Select(Example)))
+            .Where(static path => path != Document && !path.StartsWith($"{Root}/", StringComparison.Ordinal))
+            .Concat(["/", "/nowhere", "/api/v2/events?types=health", "/api/v2/module/rest/log", "/api/v2/module/quotas2/openapi.json"]);
+        Assert.Contains("/api/v2/cluster/log", paths);
+        Assert.Contains("/api/v2/module/quotas2/routes/other", paths);
+
+        foreach (var (path, method) in paths.SelectMany(static _ => Methods, static (path, method) => (path, method)))
+        {
+            _time.Advance(TimeSpan.FromSeconds(1.0 / KeyThrottle.PerSecond));
+            Assert.Equal((method, path, 403), (method, path, await SendRawAsync(rest, token, method, path)));
+        }
+
+        Assert.Empty(_calls);
+        Assert.Equal(200, await SendRawAsync(rest, token, "GET", $"{Root}/all"));
+
+        static string Example(string part) => part switch
+        {
+            "{name}" => "quotas",
+            ['{', ..] => "1",
+            _ => part,
+        };
+    }
+
+    [Fact]
+    public async Task Encoded_and_dotted_paths_leave_neither_the_module_nor_the_prefix()
+    {
+        await using var rest = await StartAsync();
+        var token = await CreateAsync(rest, "red", new() { ["path_prefix"] = "/teams/red/" });
+        string[] denied =
+        [
+            Root, $"{Root}/all", $"{Root}/teams", $"{Root}/teams/redder", $"{Root}/teams/RED", $"{Root}/teams/red%2Fx",
+            $"{Root}//teams/red", $"{Root}/teams%2Fred", $"{Root}/teams/%2572ed", $"{Root}/teams/blue?/teams/red", $"{Root}x/teams/red",
+            $"{Root}/teams/red/../blue", $"{Root}/teams/red/%2e%2E/blue", $"{Root}/teams/red/..%2Fblue", $@"{Root}/teams/red/..\blue",
+            $"{Root}/teams/red/../../../log", $"{Root}/teams/red/../../../../../cluster/osd", $"{Root}/teams/red/.",
+            "/api/v2/module/quotas2/routes/teams/red", "/api/v2/module/quotas%2F..%2Fquotas2/routes/teams/red",
+            "/api/v2/module/quotas/../quotas2/routes/teams/red", $"{Document}/../log", $"/{Root}/teams/red",
+            $"http://localhost{Root}/teams/blue",
+        ];
+
+        foreach (var path in denied)
+        {
+            Assert.Equal((path, 403), (path, await SendRawAsync(rest, token, "GET", path)));
+        }
+
+        Assert.Empty(_calls);
+        foreach (var path in (string[])["/teams/red", "/teams/red/", "/teams/%72ed/x?a=../b"])
+        {
+            Assert.Equal((path, 200), (path, await SendRawAsync(rest, token, "GET", Root + path)));
+        }
+    }
+
+    [Theory]
+    [InlineData(false, 200, 1)]
+    [InlineData(true, 403, 0)]
+    public async Task The_key_writes_unless_it_is_read_only_and_is_audited(bool isReadOnly, int expected, int auditLines)
+    {
+        await using var rest = await StartAsync();
+        var token = await CreateAsync(rest, "red", new() { ["read_only"] = isReadOnly });
+
+        Assert.Equal(expected, await SendRawAsync(rest, token, "POST", $"{Root}/teams/red/write"));
+        Assert.Equal(auditLines, rest.Host.ClusterLog.Count(static line => line.Contains("key 'red' sends", StringComparison.Ordinal)));
+        Assert.Equal(!isReadOnly, _calls.Any(static call => call.MayWrite));
+    }
+
+    [Theory]
+    [InlineData("{}", "/teams/{team} /all /teams/{team}/write")]
+    [InlineData("""{"read_only": true}""", "/teams/{team} /all")]
+    [InlineData("""{"path_prefix": "/teams/red"}""", "/teams/{team} /teams/{team}/write")]
+    public async Task The_OpenAPI_document_has_the_routes_that_the_key_can_call(string arguments, string expected)
+    {
+        await using var rest = await StartAsync();
+        var client = rest.ClientWith(await CreateAsync(rest, "red", JsonNode.Parse(arguments)!.AsObject()));
+
+        var paths = JsonNode.Parse(await client.GetStringAsync(Document, Token))!["paths"]!.AsObject();
+
+        Assert.Equal(expected.Split(' ').Select(static path => Root + path), paths.Select(static path => path.Key));
+    }
+
+    [Fact]
+    public async Task The_key_stops_working_when_it_expires_or_is_deleted()
+    {
+        await using var rest = await StartAsync();
+        var red = rest.ClientWith(await CreateAsync(rest, "red", new() { ["expires"] = "2s" }));
+        var blue = rest.ClientWith(await CreateAsync(rest, "blue"));
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(red, $"{Root}/all"));
+
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(red, $"{Root}/all"));
+        var listed = JsonNode.Parse((await rest.Host.CommandAsync("auth_key_list")).Output)!["red"]!;
+        Assert.Equal(("quotas", "2026-01-01T00:00:02Z", true), ($"{listed["module"]}", $"{listed["expires"]}", (bool)listed["expired"]!));
+
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(blue, $"{Root}/all"));
+        await rest.Host.CommandAsync("auth_key_delete", new JsonObject { ["key_name"] = "blue" });
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(blue, $"{Root}/all"));
+    }
+
+    [Theory]
+    [InlineData("""{"module": ""}""")]
+    [InlineData("""{"module": "a/b"}""")]
+    [InlineData("""{"path_prefix": "/a"}""")]
+    [InlineData("""{"expires": "1d"}""")]
+    [InlineData("""{"module": "quotas", "path_prefix": ""}""")]
+    [InlineData("""{"module": "quotas", "path_prefix": "a"}""")]
+    [InlineData("""{"module": "quotas", "path_prefix": "/a/../b"}""")]
+    [InlineData("""{"module": "quotas", "expires": "0s"}""")]
+    [InlineData("""{"module": "quotas", "expires": "90"}""")]
+    [InlineData("""{"module": "quotas", "expires": "999999999d"}""")]
+    public async Task An_invalid_restriction_creates_no_key(string arguments)
+    {
+        await using var rest = await StartAsync();
+        var command = JsonNode.Parse(arguments)!.AsObject();
+        command["key_name"] = "red";
+
+        Assert.Equal(-ErrorCode.Invalid, (await rest.Host.CommandAsync("auth_key_create", command)).Code);
+        Assert.DoesNotContain(rest.Host.Store.Keys, static key => key.EndsWith("/red", StringComparison.Ordinal));
+    }
+
+    /// <summary>Versions up to 0.9.0 look for a key only under <c>keys/</c> and <c>read-only-keys/</c>.</summary>
+    [Fact]
+    public async Task The_key_is_stored_only_where_earlier_versions_do_not_look()
+    {
+        await using var rest = await StartAsync();
+        var before = rest.Host.Store.Keys.ToList();
+
+        await CreateAsync(rest, "red");
+        await CreateAsync(rest, "blue", new() { ["read_only"] = true });
+
+        Assert.Equal(["module-keys/blue", "module-keys/red"], rest.Host.Store.Keys.Except(before).Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("\"format\":1", "\"format\":1", HttpStatusCode.OK)]
+    [InlineData("\"format\":1", "\"format\":2", HttpStatusCode.Unauthorized)]
+    [InlineData("\"module\":\"quotas\",", "", HttpStatusCode.Unauthorized)]
+    [InlineData("\"/teams\"", "null", HttpStatusCode.Unauthorized)]
+    [InlineData("2027-01-01T00:00:00Z", "soon", HttpStatusCode.Unauthorized)]
+    public async Task A_stored_key_of_format_1_works_and_a_later_or_damaged_one_does_not(string part, string changed, HttpStatusCode status)
+    {
+        const string Sample = """
+            {"created":"2026-01-01T00:00:00Z","salt":"c2FsdA==","hash":"47PBxHT28nFKexBiI5izskR4oQ2j2Bv1i3QL/DcxL7E=","iterations":20000,
+             "module":"quotas","path_prefix":"/teams","read_only":false,"expires":"2027-01-01T00:00:00Z","format":1}
+            """;
+        await using var rest = await StartAsync(stored: Sample.Replace(part, changed, StringComparison.Ordinal));
+
+        Assert.Equal(status, await StatusAsync(rest.ClientWith("old:sample"), $"{Root}/teams/red"));
+    }
+
+    [Fact]
+    public async Task A_flood_gets_429_and_other_keys_do_not()
+    {
+        await using var rest = await StartAsync();
+        var red = rest.ClientWith(await CreateAsync(rest, "red"));
+        var blue = rest.ClientWith(await CreateAsync(rest, "blue"));
+        for (var i = 0; i < KeyThrottle.Burst; i++)
+        {
+            Assert.Equal(HttpStatusCode.OK, await StatusAsync(red, $"{Root}/all"));
+        }
+
+        using var refused = await red.GetAsync($"{Root}/all", Token);
+
+        Assert.Equal((HttpStatusCode.TooManyRequests, TimeSpan.FromSeconds(1)), (refused.StatusCode, refused.Headers.RetryAfter?.Delta));
+        Assert.Equal(KeyThrottle.Burst, _calls.Count);
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(blue, $"{Root}/all"));
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(red, $"{Root}/all"));
+    }
+
+    [Fact]
+    public async Task Slow_requests_of_one_key_are_limited_and_reach_the_module_two_at_a_time()
+    {
+        var throttle = new KeyThrottle(_time);
+        var handlers = new TaskCompletionSource<int>();
+        var started = 0;
+        List<Task> calls = [];
+        for (var i = 0; i < KeyThrottle.MaxInProgress; i++)
+        {
+            throttle.Admit(new DefaultHttpContext());
+            calls.Add(throttle.InTurnAsync(HandleAsync, Token));
+        }
+
+        Assert.Equal(429, Assert.Throws<ProblemException>(() => throttle.Admit(new DefaultHttpContext())).Status);
+        Assert.Equal(2, started);
+        handlers.SetResult(0);
+        await Task.WhenAll(calls);
+        Assert.Equal(KeyThrottle.MaxInProgress, started);
+
+        Task<int> HandleAsync()
+        {
+            Interlocked.Increment(ref started);
+            return handlers.Task;
+        }
+    }
+
+    private static async Task<string> CreateAsync(RestFixture rest, string name, JsonObject? arguments = null)
+    {
+        arguments ??= [];
+        arguments["key_name"] = name;
+        arguments["module"] = "quotas";
+        return $"{name}:{(await rest.Host.CommandAsync("auth_key_create", arguments)).Output}";
+    }
+
+    /// <summary>HttpClient would resolve dot segments and change escapes before it sends the path.</summary>
+    private static async Task<int> SendRawAsync(RestFixture rest, string token, string method, string path)
+    {
+        using var client = new TcpClient();
+        await client.ConnectAsync(IPAddress.Loopback, rest.Client.BaseAddress!.Port, Token);
+        var head = $"{method} {path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {token}\r\nContent-Length: 0\r\n\r\n";
+        await client.Client.SendAsync(Encoding.ASCII.GetBytes(head), Token);
+        using var reader = new StreamReader(client.GetStream());
+        return int.Parse((await reader.ReadLineAsync(Token))!.Split(' ')[1], CultureInfo.InvariantCulture);
+    }
+
+    private Task<RestFixture> StartAsync(string? stored = null) => RestFixture.StartAsync(setup =>
+    {
+        setup.Time = _time;
+        setup.Documents["module_features"] = Features;
+        if (stored is not null)
+        {
+            setup.Store["module-keys/old"] = stored;
+        }
+
+        setup.AnswerRoute = call =>
+        {
+            _calls.Enqueue(call);
+            return call.Method == "POST" && !call.MayWrite
+                ? throw new ModuleCallException(-ErrorCode.AccessDenied, "needs write permission")
+                : new RouteCallResult(200, new Dictionary<string, string>(), []);
+        };
+    });
+}
