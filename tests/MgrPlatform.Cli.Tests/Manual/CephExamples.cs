@@ -18,7 +18,7 @@ internal static partial class CephExamples
         var manual = Directory.GetFiles(RepositoryFolder.File(Manual), "*.md").Select(static path => $"{Manual}/{Path.GetFileName(path)}");
         var examples = Directory.GetDirectories(RepositoryFolder.File("plugin-sdk/examples"))
             .Select(static path => $"{Sessions}/{Path.GetFileName(path)}.md");
-        string[] tutorials = ["docs/tutorials/write-a-module.md", "docs/tutorials/check-a-cluster.md"];
+        string[] tutorials = ["docs/tutorials/write-a-module.md", "docs/operators/check-a-cluster.md"];
         string[] pages = ["README.md", .. tutorials, AnyLanguage, $"{Sessions}/templates.md", .. manual.Where(HasModule), .. examples];
         foreach (var page in pages)
         {

@@ -13,6 +13,14 @@ public sealed class ManualTests
     [Fact]
     public Task The_installation_page_puts_mgrp_in_the_PATH() => FollowAsync("docs/operators/install.md", isInstalled: false);
 
+    [Fact]
+    public Task Two_teams_use_the_API_of_the_tutorial_as_it_shows() => FollowAsync("docs/tutorials/build-an-api.md", isInstalled: true);
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task The_commands_that_check_a_cluster_print_what_the_page_shows() =>
+        FollowAsync("docs/operators/check-a-cluster.md", isInstalled: true);
+
     /// <summary>These pages continue with the module that the reader has written in the Python or C# guide.</summary>
     [Theory]
     [Trait("matrix", "full")]
@@ -55,7 +63,6 @@ public sealed class ManualTests
     [Theory]
     [Trait("matrix", "full")]
     [InlineData("write-a-module")]
-    [InlineData("check-a-cluster")]
     [InlineData("replace-ceph-mgr")]
     public Task The_commands_of_a_tutorial_print_what_it_shows(string tutorial) =>
         FollowAsync($"docs/tutorials/{tutorial}.md", isInstalled: true);
