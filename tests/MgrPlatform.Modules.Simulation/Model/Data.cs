@@ -12,6 +12,9 @@ internal sealed record Data(string Keys, int Version = 1, int? MigratingFrom = n
 
     public static Data Empty { get; } = new("");
 
+    /// <summary>No run or observation may find it, and no copy is kept of it.</summary>
+    public static Data HalfReplaced { get; } = new("", Version: 0);
+
     public static string Describe(IEnumerable<KeyValuePair<string, string>> pairs) =>
         string.Join(' ', pairs.Select(static pair => $"{pair.Key}={pair.Value}").Order(StringComparer.Ordinal));
 

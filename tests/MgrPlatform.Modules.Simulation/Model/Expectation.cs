@@ -145,7 +145,14 @@ internal sealed record Expectation
 
         // A manager may not have scanned the newest version of a plugin directory yet.
         var isTooNew = Installed?.Code is { } code && code.Has(Traits.Package) && code.StoreVersion < order.Data.Version;
-        return isTooNew ? [] : [Replace(order.Data, !order.SkipsCopy, isLeftover: false) with { Imported = Imported | attempt.Bit }];
+        if (isTooNew)
+        {
+            return [];
+        }
+
+        // An import that fails halfway has already given up the old data, and the next import can take its place.
+        var imported = Replace(order.Data, !order.SkipsCopy, isLeftover: false) with { Imported = Imported | attempt.Bit };
+        return attempt.HasMetFailure ? [imported, Replace(Data.HalfReplaced, !order.SkipsCopy, isLeftover: false)] : [imported];
     }
 
     private Expectation WithPreviousOption() =>
