@@ -76,9 +76,10 @@ internal sealed class Inspector(World world, string module)
         }
 
         // The options of an upgrade are stored only when its predecessor has exited, which broken code never causes.
-        if (!mayBeDown && serving is not null && serving.Code != code)
+        var working = serving ?? world.Runners.Find(run => run.Term == term && run.Code.Name == module && run.IsMigrating);
+        if (!mayBeDown && working is not null && working.Code != code)
         {
-            serving.Crash();
+            working.Crash();
             return null;
         }
 
