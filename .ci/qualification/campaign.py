@@ -56,6 +56,8 @@ def thrashers(context: Context, unpack: Step) -> list[Step]:
         Step('thrasher/20', [*command, '--release', '20'], 60, ['ceph16', 'ceph20', 'ceph-test'], [unpack]),
         Step('thrasher/services/16', [*compare, '--release', '16'], 100, ['ceph16', 'cc', 'ip'], [unpack]),
         Step('thrasher/services/20', [*compare, '--release', '20'], 100, ['ceph16', 'ceph20', 'cc', 'ip'], [unpack]),
+        *(Step(f'thrasher/disk-stalls/{profile}', ['tests/thrasher/disk-stalls', '--profile', profile], 10, ['ceph16', 'cc'], [unpack])
+          for profile in ('all-disks', 'leader-8s')),
         Step('thrasher/catch-up', ['tests/thrasher/catch-up', '--megabytes', '1000'], 30, ['ceph16'], [unpack]),
     ]
 

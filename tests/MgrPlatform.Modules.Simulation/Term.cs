@@ -228,6 +228,11 @@ internal sealed partial class Term(World world, Manager manager) : IModuleBacken
             ? KeySnapshot.Of(manager.OwnOptions)
             : throw new ModuleCallException(-Errno.TryAgain, Failed);
 
+    public async Task<KeySnapshot> ReadSharedOptionsAsync(CancellationToken cancellationToken) =>
+        await RequestAsync("config get", static () => { }).WaitAsync(cancellationToken)
+            ? world.Monitors.Options
+            : throw new ModuleCallException(-Errno.TryAgain, Failed);
+
     public async Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken)
     {
         await world.Monitors.CommitAsync(static () => { }).WaitAsync(cancellationToken);

@@ -91,9 +91,16 @@ def applies_an_overridden_option(case: Case) -> bool:
 
 def rolls_back_applied_options(case: Case) -> bool:
     upgrade, earlier = case.find_arrival()
-    seen = {**case.before.options, **case.before.overrides}
-    unchanged = {name: earlier.options.get(name) for name, value in upgrade.values.items() if seen.get(name) == value}
+    unchanged = {name: earlier.options.get(name) for name, value in upgrade.values.items() if case.before.options.get(name) == value}
     return (case.step.action, upgrade.action) == ('rollback', 'apply') and case.new == with_options(case.old, unchanged)
+
+
+def restores_an_overridden_option(case: Case) -> bool:
+    upgrade, earlier = case.find_arrival()
+    now = case.before.options
+    overridden = {*earlier.overrides, *case.before.overrides}
+    restored = {name: earlier.options.get(name) for name, value in upgrade.values.items() if name in overridden and now.get(name) == value}
+    return case.step.action == 'rollback' and case.new == with_options(case.old, restored)
 
 
 def keeps_options_of_a_failed_package(case: Case) -> bool:
@@ -111,7 +118,9 @@ ACCEPTED = [
              'In 0.9.0, the migration saw one value and the running module another.', refuses_an_overridden_option),
     Accepted(('0.8.0', '0.9.0'), '`apply` warns of such an option, and succeeds.',
              'Both releases stored the value, and failed after two minutes.', applies_an_overridden_option),
-    Accepted(('0.8.0',), '`rollback` restores the options that `apply` set with the upgrade, unless they are changed or overridden.',
+    Accepted(('0.9.0',), '`rollback` returns an overridden option to its earlier value in the section `mgr`.',
+             '0.9.0 took the overriding value for that of the section.', restores_an_overridden_option),
+    Accepted(('0.8.0',), '`rollback` restores the options that `apply` set with the upgrade, unless they are changed.',
              'Since 0.9.0, `apply` changes code and options in one step.', rolls_back_applied_options),
     Accepted(('0.8.0',), "If `apply` fails and its package stays installed, the entry's options are set.",
              'Since 0.9.0, `apply` changes code and options in one step.', keeps_options_of_a_failed_package),

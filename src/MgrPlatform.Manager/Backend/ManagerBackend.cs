@@ -130,7 +130,11 @@ public sealed class ManagerBackend(
     public Task SetOptionAsync(string key, string? value, CancellationToken cancellationToken) =>
         Keys.Options.SetAsync(key, value, cancellationToken);
 
-    public Task<KeySnapshot> ReadOwnOptionsAsync(CancellationToken cancellationToken) => Keys.ReadOwnOptionsAsync(cancellationToken);
+    public Task<KeySnapshot> ReadOwnOptionsAsync(CancellationToken cancellationToken) =>
+        Keys.ReadOptionsAsync($"mgr.{Identity.ManagerId}", isInherited: false, cancellationToken);
+
+    public Task<KeySnapshot> ReadSharedOptionsAsync(CancellationToken cancellationToken) =>
+        Keys.ReadOptionsAsync("mgr", isInherited: true, cancellationToken);
 
     public Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken) =>
         Keys.Store.SetAsync(key, value, cancellationToken);

@@ -61,15 +61,14 @@ public sealed class MonitorKeyStore(ICommandSender sender, string managerId, Act
         return KeySnapshot.Of(pairs.Select(static pair => KeyValuePair.Create(pair.Key, $"{pair.Value}")));
     }
 
-    /// <inheritdoc cref="IModuleBackend.ReadOwnOptionsAsync"/>
-    public async Task<KeySnapshot> ReadOwnOptionsAsync(CancellationToken cancellationToken)
+    /// <param name="isInherited">The values of more general sections are included.</param>
+    public async Task<KeySnapshot> ReadOptionsAsync(string section, bool isInherited, CancellationToken cancellationToken)
     {
-        var section = $"mgr.{managerId}";
         var command = new JsonObject { ["prefix"] = "config get", ["who"] = section, ["format"] = "json" };
         var options = JsonNode.Parse((await RunAsync(sender, command, cancellationToken)).Output.Span)!.AsObject();
         return KeySnapshot.Of(
             from option in options
-            where $"{option.Value?["section"]}" == section
+            where isInherited || $"{option.Value?["section"]}" == section
             select KeyValuePair.Create(option.Key, $"{option.Value?["value"]}"));
     }
 

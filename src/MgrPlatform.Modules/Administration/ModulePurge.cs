@@ -48,7 +48,10 @@ internal sealed class ModulePurge(
         RequireDisabled(module);
         var what = DescribeData(module);
         await DeleteAsync(module, cancellationToken);
-        return CommandResult.Success($"deleted {what}\n");
+        var warnings =
+            from name in NamesOf(module, env.Backend.Options)
+            select $"warning: the option '{name}' is still set in another section than 'mgr'; 'ceph config dump' shows which";
+        return CommandResult.Success($"deleted {what}\n", string.Join('\n', warnings));
     }
 
     /// <summary>The order is for a purge that is interrupted. No job outlives the data, and no data outlives its records.</summary>

@@ -58,6 +58,9 @@ public interface IModuleBackend : IClusterStore
     /// <summary>The options in this manager's own section, <c>mgr.ID</c>. They override what <see cref="SetOptionAsync"/> stores.</summary>
     Task<KeySnapshot> ReadOwnOptionsAsync(CancellationToken cancellationToken) => Task.FromResult(KeySnapshot.Empty);
 
+    /// <summary>The options without those overrides, as the monitors have them now.</summary>
+    Task<KeySnapshot> ReadSharedOptionsAsync(CancellationToken cancellationToken) => Task.FromResult(Options);
+
     /// <summary>A configuration option of Ceph itself as this manager sees it, or null when there is none of that name.</summary>
     JsonNode? FindCephOption(string name);
 

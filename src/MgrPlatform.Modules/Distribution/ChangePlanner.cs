@@ -45,19 +45,26 @@ internal sealed class ChangePlanner(HostEnvironment env, ModuleDirectory modules
         return DataPlan.Decide(code, new StoredData(env.Backend.Store.With(key, version), code.Name), order, env.Options.MaxStoreCopyBytes);
     }
 
-    /// <summary>The values that these options have, or are about to get. Null if there are no options.</summary>
-    public Dictionary<string, string?>? ReadValues(string module, Dictionary<string, string?>? options)
+    /// <summary>The values that these options have in the section <c>mgr</c>, or are about to get. Null if there are no options.</summary>
+    public async Task<Dictionary<string, string?>?> ReadValuesAsync(
+        string module, Dictionary<string, string?>? options, CancellationToken cancellationToken)
     {
-        var current = PendingChange.Find(env.Backend.Store, module)?.ApplyTo(env.Backend.Options, module) ?? env.Backend.Options;
-        return options is not { Count: > 0 }
-            ? null
-            : options.Keys.ToDictionary(static name => name, name => current.GetValueOrDefault(StoreKey.Of(module, name)));
+        if (options is not { Count: > 0 })
+        {
+            return null;
+        }
+
+        var change = PendingChange.Find(env.Backend.Store, module);
+        var stored = await env.Backend.ReadSharedOptionsAsync(cancellationToken);
+        var current = change?.ApplyTo(stored, module) ?? stored;
+        return options.Keys.ToDictionary(static name => name, name => current.GetValueOrDefault(StoreKey.Of(module, name)));
     }
 
     /// <summary>What a rollback sets the options to. It leaves those that were changed after the upgrade.</summary>
-    public Dictionary<string, string?> ReadRollbackOptions(string module, Installation installed)
+    public async Task<Dictionary<string, string?>> ReadRollbackOptionsAsync(
+        string module, Installation installed, CancellationToken cancellationToken)
     {
-        var current = ReadValues(module, installed.Options);
+        var current = await ReadValuesAsync(module, installed.Options, cancellationToken);
         return (installed.PreviousOptions ?? [])
             .Where(option => current?.GetValueOrDefault(option.Key) == installed.Options?.GetValueOrDefault(option.Key))
             .ToDictionary();

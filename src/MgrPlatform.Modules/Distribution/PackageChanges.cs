@@ -110,7 +110,7 @@ internal sealed partial class PackageChanges(
         }
 
         var wasRunning = agent?.Current?.Plugin;
-        var oldOptions = planner.ReadValues(module, change.Options);
+        var oldOptions = await planner.ReadValuesAsync(module, change.Options, cancellationToken);
         DataPlan data;
         string? problem;
         try

@@ -285,8 +285,12 @@ internal sealed class PackageInstaller(
         var level = changes.FindLevel(module, old);
         var plugin = changes.PluginOf(module, sha256).Keeping(level);
         var loaded = await changes.TryAsync(plugin, order.Data, order.Options, client.Token);
-        var options = FindChangedOptions(order, plugin, loaded, isSame);
-        var overrides = await CheckOverridesAsync(order, module, options, client.Token);
+        PackageOptionList.RefuseSecrets(order.Options, module, loaded.Declarations, secrets);
+        var given = PackageOptionList.Validate(order.Options, module, loaded.Declarations);
+        var overrides = await CheckOverridesAsync(order, module, given, client.Token);
+        var before = await planner.ReadValuesAsync(module, given, client.Token) ?? [];
+        var options = given.Where(option => before[option.Key] != option.Value).ToDictionary();
+        RefuseOtherOptions(plugin, isSame ? options : []);
         client.ThrowIfGone();
 
         // An identical package is stored again too, which restores lost chunks and updates a changed URL.
@@ -299,7 +303,7 @@ internal sealed class PackageInstaller(
             ? old! with { Current = package }
             : new Installation(Installation.CurrentFormat, package, old?.Current, Watch: NewWatch(order, module, old))
             {
-                PreviousOptions = old is null ? null : planner.ReadValues(module, options),
+                PreviousOptions = old is null || options.Count == 0 ? null : options.Keys.ToDictionary(name => name, name => before[name]),
                 Options = old is null || options.Count == 0 ? null : options,
             };
         var change = new PackageChange(plugin, wanted, order.Data, options);
@@ -335,22 +339,20 @@ internal sealed class PackageInstaller(
         return (outcome, wanted);
     }
 
-    /// <param name="isSame">This version is installed already, perhaps by this very command before a failover.</param>
-    private Dictionary<string, string?> FindChangedOptions(PackageOrder order, Plugin plugin, LoadResult loaded, bool isSame)
+    /// <summary>For a version that is installed already, perhaps by this very command before a failover.</summary>
+    private void RefuseOtherOptions(Plugin plugin, Dictionary<string, string?> changed)
     {
         var module = plugin.Name;
-        PackageOptionList.RefuseSecrets(order.Options, module, loaded.Declarations, secrets);
-        var wanted = PackageOptionList.Validate(order.Options, module, loaded.Declarations);
-        var current = planner.ReadValues(module, wanted);
-        var changed = wanted.Where(option => current![option.Key] != option.Value).ToDictionary();
-        return isSame && changed.Keys.FirstOrDefault() is { } name
-            ? throw new CommandException(
-                Errno.Exists,
-                $"{module} {plugin.Version} is installed already, and its option '{name}' has another value; "
-                    + (changed[name] is null
-                        ? $"reset it with 'ceph config rm mgr mgr/{module}/{name}'"
-                        : $"change it with 'ceph config set mgr mgr/{module}/{name} VALUE'"))
-            : changed;
+        bool IsOther(string option) => env.Backend.Options.GetValueOrDefault(StoreKey.Of(module, option)) != changed[option];
+        if (changed.Keys.FirstOrDefault(IsOther) is { } name)
+        {
+            var key = StoreKey.Of(module, name);
+            var remedy = changed[name] is null
+                ? $"reset it with 'ceph config rm mgr {key}'"
+                : $"change it with 'ceph config set mgr {key} VALUE'";
+            throw new CommandException(
+                Errno.Exists, $"{module} {plugin.Version} is installed already, and its option '{name}' has another value; {remedy}");
+        }
     }
 
     /// <summary>The options are stored in the section <c>mgr</c>. The module would lose them as soon as it has started.</summary>

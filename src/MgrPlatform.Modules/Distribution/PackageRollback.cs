@@ -57,12 +57,14 @@ internal sealed class PackageRollback(
             var review = reviewer.Review(records, module, previous.Sha256, old.Current);
             review.Enforce(isGranted);
             var plugin = changes.PluginOf(module, previous);
-            await changes.TryAsync(plugin, order, ChooseOptions(module, old, isGranted), client.Token);
+            var options = await planner.ReadRollbackOptionsAsync(module, old, client.Token);
+            await changes.TryAsync(plugin, order, Allowed(options, isGranted), client.Token);
+            options = await planner.ReadRollbackOptionsAsync(module, old, client.Token); // That load can take long.
             var level = PackagePreview.DescribeLevel(changes.FindLevel(module, old), plugin);
             client.ThrowIfGone();
             var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true) { RolledBackFrom = old.Current.Version };
-            change = new PackageChange(plugin, wanted, order, ChooseOptions(module, old, isGranted));
-            var kept = old.PreviousOptions?.Keys.Except(planner.ReadRollbackOptions(module, old).Keys).ToList();
+            change = new PackageChange(plugin, wanted, order, Allowed(options, isGranted));
+            var kept = old.PreviousOptions?.Keys.Except(options.Keys).ToList();
             var data = await changes.ChangeAsync(change, old, cancellationToken);
             outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference)
             {
@@ -81,8 +83,8 @@ internal sealed class PackageRollback(
         options is { Count: > 0 } ? $"note: {what}: {string.Join(", ", options.Order(StringComparer.Ordinal))}" : "";
 
     /// <summary>The earlier value of the option <c>sandbox</c> may give more access.</summary>
-    private Dictionary<string, string?> ChooseOptions(string module, Installation old, bool isGranted) =>
-        planner.ReadRollbackOptions(module, old).Where(option => isGranted || option.Key != OperatorSandbox.OptionName).ToDictionary();
+    private static Dictionary<string, string?> Allowed(Dictionary<string, string?> options, bool isGranted) =>
+        options.Where(option => isGranted || option.Key != OperatorSandbox.OptionName).ToDictionary();
 
     /// <summary>Replies to a command that finds nothing to undo. It succeeds if that version was undone already.</summary>
     private async Task<PackageOutcome> RepeatAsync(

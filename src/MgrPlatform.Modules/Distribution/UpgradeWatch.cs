@@ -257,7 +257,8 @@ internal sealed partial class UpgradeWatch(
                 Options = entry.Watch.OlderValues,
                 RolledBackFrom = entry.Version,
             };
-            var change = new PackageChange(plugin, restored, new(DataOrder.Kind.Watch), planner.ReadRollbackOptions(module, record));
+            var options = await planner.ReadRollbackOptionsAsync(module, record, stopping);
+            var change = new PackageChange(plugin, restored, new(DataOrder.Kind.Watch), options);
             (data, _) = await changes.CommitAsync(change, stopping);
             hasCopy = data.Fitting is not null && data.Fitting == data.Data.BeforeMigration;
         }

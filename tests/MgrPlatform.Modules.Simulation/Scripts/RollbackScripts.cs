@@ -22,6 +22,7 @@ internal static class RollbackScripts
         ("a rollback keeps an option that was changed after the upgrade", KeepsOptionAsync),
         ("an undo keeps an option that was changed during the watch", UndoKeepsOptionAsync),
         ("an upgrade is refused if the manager's section overrides its option", OverriddenOptionAsync),
+        ("a rollback restores an option that the manager's section overrides", RestoresOverriddenOptionAsync),
         ("a rollback does not switch the sandbox off again without --grant", SandboxOptionAsync),
         ("a forced rollback lowers the version of the data", ForcedAsync),
     ];
@@ -125,6 +126,18 @@ internal static class RollbackScripts
         var reply = await s.ReplyAsync(s.Send(new Order.Upgrade(s.Version())));
         Expect(!reply.IsSuccess && reply.Status.Contains("mgr.x", StringComparison.Ordinal), "an error with the section", reply.Status);
         await s.SettleAsync(first);
+    }
+
+    private static async Task RestoresOverriddenOptionAsync(Script s)
+    {
+        var (first, key) = (s.Version(), StoreKey.Of(Module, Code.OptionName));
+        await s.InstallAsync(first, s.Version());
+        s.Active.Manager.OwnOptions[key] = first.Option!;
+        s.World.Disturb();
+        var rollback = s.Command("module rollback");
+        await s.UntilAsync(() => s.World.Monitors.Options[key] == first.Option, "the earlier value in the section mgr");
+        s.Active.Manager.OwnOptions.Clear();
+        await s.ReplyAsync(rollback);
     }
 
     private static async Task SandboxOptionAsync(Script s)

@@ -103,9 +103,10 @@ internal sealed partial class PendingChanges(HostEnvironment env, FeatureRegistr
                 await ReplaceDataAsync(module, copies, change, data, cancellationToken);
             }
 
+            var stored = change.Options is { Count: > 0 } ? await backend.ReadSharedOptionsAsync(cancellationToken) : KeySnapshot.Empty;
             foreach (var (name, value) in change.Options ?? [])
             {
-                if (backend.Options.GetValueOrDefault(StoreKey.Of(module, name)) != value)
+                if (stored.GetValueOrDefault(StoreKey.Of(module, name)) != value)
                 {
                     await backend.SetOptionAsync(StoreKey.Of(module, name), value, cancellationToken);
                 }
