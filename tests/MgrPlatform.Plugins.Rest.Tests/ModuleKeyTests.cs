@@ -22,6 +22,7 @@ public sealed class ModuleKeyTests
         {"quotas": {"routes": [{"method": "GET", "path": "/teams/{team}", "perm": "r"}, {"method": "GET", "path": "/all", "perm": "r"},
                                {"method": "POST", "path": "/teams/{team}/write", "perm": "rw"},
                                {"method": "POST", "path": "/teams/{team}/approve", "perm": "admin"}]},
+         "rest": {"cli": "mgrp ceph --dir /private"},
          "quotas2": {"routes": [{"method": "GET", "path": "/other", "perm": "r"}]}}
         """;
 
@@ -186,6 +187,21 @@ public sealed class ModuleKeyTests
         Assert.Equal(status, await StatusAsync(rest.ClientWith("old:sample"), $"{Root}/teams/red"));
     }
 
+    [Theory]
+    [InlineData(ErrorCode.PermissionDenied, "run: mgrp ceph --dir /private module mode rest act", "--dir DIR module mode rest act")]
+    [InlineData(ErrorCode.InputOutput, "private", "--dir DIR module logs quotas")]
+    [InlineData(ErrorCode.TryAgain, "it has failed: private", "is not running")]
+    public async Task An_error_reveals_neither_an_exception_nor_the_sidecars_directory(int errno, string message, string expected)
+    {
+        await using var rest = await StartAsync(failure: new ModuleCallException(-errno, message));
+
+        using var response = await rest.ClientWith(await CreateAsync(rest, "red")).GetAsync($"{Root}/all", Token);
+
+        var text = await response.Content.ReadAsStringAsync(Token);
+        Assert.Contains(expected, text, StringComparison.Ordinal);
+        Assert.DoesNotContain("private", text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_flood_gets_429_and_other_keys_do_not()
     {
@@ -251,7 +267,7 @@ public sealed class ModuleKeyTests
         return int.Parse((await reader.ReadLineAsync(Token))!.Split(' ')[1], CultureInfo.InvariantCulture);
     }
 
-    private Task<RestFixture> StartAsync(string? stored = null) => RestFixture.StartAsync(setup =>
+    private Task<RestFixture> StartAsync(string? stored = null, Exception? failure = null) => RestFixture.StartAsync(setup =>
     {
         setup.Time = _time;
         setup.Documents["module_features"] = Features;
@@ -263,6 +279,11 @@ public sealed class ModuleKeyTests
         setup.AnswerRoute = call =>
         {
             _calls.Enqueue(call);
+            if (failure is not null)
+            {
+                throw failure;
+            }
+
             return call.Method == "POST" && !call.MayWrite
                 ? throw new ModuleCallException(-ErrorCode.AccessDenied, "needs write permission")
                 : new RouteCallResult(200, new Dictionary<string, string>(), []);

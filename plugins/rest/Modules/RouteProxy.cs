@@ -64,10 +64,27 @@ internal sealed class RouteProxy(ModuleHost host)
         return new ProblemException(StatusCodes.Status503ServiceUnavailable, $"{reason}; retry later");
     }
 
-    private async Task<string> FindCliAsync(HttpContext context)
+    /// <summary>
+    /// An exception's text may hold anything that the module knows, and a read-only key can trigger it. A key for a module also learns
+    /// neither why the module does not run, which can quote such a text, nor the sidecar's directory.
+    /// </summary>
+    private async Task<string> DescribeAsync(HttpContext context, string module, ModuleCallException failed)
     {
+        var errno = Math.Abs(failed.Errno);
+        var isScoped = Caller.Of(context).Scope is not null;
+        if (!isScoped && errno != ErrorCode.InputOutput)
+        {
+            return failed.Message;
+        }
+
         var features = await ModuleFeatures.ReadAsync(new ClusterView(host), context.RequestAborted);
-        return Caller.Of(context).Scope is null ? features.Cli : features.PublicCli;
+        var cli = isScoped ? features.PublicCli : features.Cli;
+        return errno switch
+        {
+            ErrorCode.InputOutput => $"the route of module '{module}' failed; for details, run: {cli} module logs {module}",
+            ErrorCode.TryAgain => $"module '{module}' is not running or is busy; retry later",
+            _ => failed.Message.Replace(features.Cli, cli, StringComparison.Ordinal),
+        };
     }
 
     private async Task ForwardAsync(HttpContext context)
@@ -82,17 +99,7 @@ internal sealed class RouteProxy(ModuleHost host)
         catch (ModuleCallException failed)
         {
             await AddErrorHeadersAsync(context, module, failed.Errno);
-
-            // An exception's text may hold anything that the module knows, and a read-only key can trigger it.
-            // The reason why a module does not run can quote such a text, and a module's key may not read the logs.
-            var detail = Math.Abs(failed.Errno) switch
-            {
-                ErrorCode.InputOutput =>
-                    $"the route of module '{module}' failed; for details, run: {await FindCliAsync(context)} module logs {module}",
-                ErrorCode.TryAgain when Caller.Of(context).Scope is not null => $"module '{module}' is not running or is busy; retry later",
-                _ => failed.Message,
-            };
-            throw new ProblemException(StatusOf(failed.Errno), detail, failed.Errno);
+            throw new ProblemException(StatusOf(failed.Errno), await DescribeAsync(context, module, failed), failed.Errno);
         }
         finally
         {
