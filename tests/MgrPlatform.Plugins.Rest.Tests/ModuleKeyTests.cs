@@ -139,6 +139,7 @@ public sealed class ModuleKeyTests
     [Theory]
     [InlineData("""{"module": ""}""")]
     [InlineData("""{"module": "a/b"}""")]
+    [InlineData("""{"read_only": true, "module": "true"}""")]
     [InlineData("""{"path_prefix": "/a"}""")]
     [InlineData("""{"expires": "1d"}""")]
     [InlineData("""{"module": "quotas", "path_prefix": ""}""")]

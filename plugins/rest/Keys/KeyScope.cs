@@ -26,6 +26,12 @@ internal sealed partial record KeyScope(string Module, string PathPrefix, bool I
                 : throw Invalid("--path-prefix and --expires apply only to a key for one module; add --module MODULE");
         }
 
+        // Ceph's parser gives the second word of '--read-only true' to the next positional argument.
+        if (module is "true" or "false")
+        {
+            throw Invalid($"unexpected argument '{module}'; write --read-only without a value, or omit it");
+        }
+
         if (!ModulePattern().IsMatch(module))
         {
             throw Invalid($"invalid module name '{module}'; 'ceph module ls' lists the modules");
