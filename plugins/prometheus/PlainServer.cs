@@ -41,7 +41,7 @@ internal sealed class PlainServer : IHttpApplication<HttpContext>, IAsyncDisposa
             });
             if (certificate is not null)
             {
-                TlsListening.Use(listen, certificate);
+                TlsListening.Use(listen, certificate, new ClientCheck(TimeProvider.System, log));
             }
         });
         _kestrel = new KestrelServer(Options.Create(options), _transport, NullLoggerFactory.Instance);

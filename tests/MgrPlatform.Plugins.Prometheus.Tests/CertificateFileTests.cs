@@ -1,3 +1,4 @@
+using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MgrPlatform.PluginSdk;
@@ -99,6 +100,36 @@ public sealed class CertificateFileTests : IDisposable
         await Assert.ThrowsAsync<HttpRequestException>(() => ScrapeAsync(exporter, null));
     }
 
+    [Fact]
+    public async Task An_intermediate_CA_admits_only_its_own_valid_clients_and_one_refusal_is_logged()
+    {
+        using var root = Issue("root", null);
+        using var monitoring = Issue("monitoring", root, isAuthority: true);
+        using var laptops = Issue("laptops", root, isAuthority: true);
+        using var namesake = Issue("monitoring", root, isAuthority: true);
+        using var trusted = Issue("prometheus", monitoring);
+        using var laptop = Issue("laptop", laptops);
+        using var wronglySigned = Issue("prometheus", namesake);
+        using var expired = Issue("prometheus", monitoring, days: 0.5);
+        using var onlyServer = Issue("prometheus", monitoring, usage: "1.3.6.1.5.5.7.3.1");
+        WriteServer("server");
+        await File.WriteAllTextAsync(AuthorityFile, monitoring.ExportCertificatePem(), Token);
+        await using var exporter = await ExporterFixture.StartAsync(setup =>
+            (setup.Options["crt_file"], setup.Options["client_ca_file"]) = (ServerFile, AuthorityFile));
+
+        Assert.Equal("CN=server", await ScrapeAsync(exporter, trusted));
+        foreach (var refused in (X509Certificate2?[])[laptop, wronglySigned, expired, onlyServer, null])
+        {
+            await Assert.ThrowsAsync<HttpRequestException>(() => ScrapeAsync(exporter, refused));
+        }
+
+        await exporter.Host.UntilAsync(static host => host.Log.Any(IsRefusal));
+        var logged = Assert.Single(exporter.Host.Log, IsRefusal);
+        Assert.Contains("has issued its certificate 'CN=laptop'", logged.Message, StringComparison.Ordinal);
+
+        static bool IsRefusal(TestLogLine line) => line.Message.StartsWith("Refused the client", StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -169,7 +200,8 @@ public sealed class CertificateFileTests : IDisposable
     {
         SslOptions =
         {
-            ClientCertificates = own is null ? null : [own],
+            // A selection from a list would withhold the certificates that are not meant for clients.
+            ClientCertificateContext = own is null ? null : SslStreamCertificateContext.Create(own, null, offline: true),
             RemoteCertificateValidationCallback = (_, shown, _, _) =>
             {
                 onServerSubject(shown?.Subject ?? "");
@@ -178,17 +210,23 @@ public sealed class CertificateFileTests : IDisposable
         },
     });
 
-    private static X509Certificate2 Issue(string name, X509Certificate2? issuer)
+    private static X509Certificate2 Issue(
+        string name, X509Certificate2? issuer, bool isAuthority = false, double days = 90, string? usage = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(issuer is null, false, 0, true));
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(issuer is null || isAuthority, false, 0, true));
+        if (usage is not null)
+        {
+            request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(usage)], critical: false));
+        }
+
         if (issuer is null)
         {
             return request.CreateSelfSigned(Start, Start.AddDays(90));
         }
 
-        using var issued = request.Create(issuer, Start, Start.AddDays(90), RandomNumberGenerator.GetBytes(8));
+        using var issued = request.Create(issuer, Start, Start.AddDays(days), RandomNumberGenerator.GetBytes(8));
         return issued.CopyWithPrivateKey(key);
     }
 

@@ -16,10 +16,13 @@ internal static class TlsListening
         return builder.Build().Services;
     });
 
-    public static void Use(ListenOptions listen, ServerCertificate certificate)
+    public static void Use(ListenOptions listen, ServerCertificate certificate, ClientCheck clients)
     {
         listen.KestrelServerOptions.ApplicationServices = Services.Value;
         listen.Protocols = HttpProtocols.Http1;
-        listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(certificate.CreateOptions()) });
+        listen.UseHttps(new TlsHandshakeCallbackOptions
+        {
+            OnConnection = handshake => new(clients.AddTo(certificate.CreateOptions(), handshake.Connection.RemoteEndPoint)),
+        });
     }
 }
