@@ -66,7 +66,7 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
         catch (Exception error) when (error is ModuleCallException or Commands.CommandException)
         {
             agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, (error as ModuleCallException)?.Traceback ?? error.Message);
-            var what = order.Phase == RunPhase.Starting ? "serve was not started" : "the migration of its stored data failed";
+            var what = order.Phase == RunPhase.Starting ? "serve was not started" : StoreMigration.Failed;
             agent.Fault(run.Number, $"{what}: {error.Message}");
         }
         catch (Exception error)

@@ -14,6 +14,9 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// </summary>
 internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
 {
+    /// <summary>How the reason of a run that has failed in its migration begins.</summary>
+    public const string Failed = "the migration of its stored data failed";
+
     /// <returns>Whether a migration was due, so that the module has to be loaded again.</returns>
     /// <exception cref="ModuleCallException">The step or a write has failed.</exception>
     public async Task<bool> RunIfDueAsync(ModuleRun run)
@@ -78,6 +81,7 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
             if (step.IsCompleted)
             {
                 await step;
+                calls.Agent.Account.RestartsBeforeMigration = calls.Agent.Snapshot.Restarts;
                 return;
             }
 

@@ -25,11 +25,19 @@ public sealed class ModuleAccount
     private double _cpuPercent;
     private TimeSpan? _busySince;
     private int _quietLooks;
+    private int _restartsBeforeMigration;
 
     public LatencyHistogram Latency { get; } = new();
 
     /// <summary>Replaces the module's secrets in a text.</summary>
     public Func<string, string> Mask { get; init; } = static text => text;
+
+    /// <summary>How many runs had failed when a migration of the module's stored data last succeeded.</summary>
+    public int RestartsBeforeMigration
+    {
+        get => Volatile.Read(ref _restartsBeforeMigration);
+        set => Volatile.Write(ref _restartsBeforeMigration, value);
+    }
 
     public long Calls => Volatile.Read(ref _calls);
 

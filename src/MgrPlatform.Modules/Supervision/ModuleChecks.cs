@@ -32,6 +32,7 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
             from agent in modules.All
             let snapshot = agent.Snapshot
             where snapshot.ReportedState is not (ModuleState.Failed or ModuleState.Disabled) && WasRestarted(agent.Name, snapshot.Restarts)
+            where !IsCorrectedMigration(agent, snapshot)
             select $"Module '{agent.Name}' has failed: {snapshot.RestartReason}; it was restarted (restarts so far: {snapshot.Restarts})");
         registry.AddCheck(new("MGR_MODULE_RELOAD", "failed to load their new code"), () =>
             from agent in modules.All
@@ -61,6 +62,11 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
             yield return $"Module '{agent.Name}' cannot start: it is in no plugin path. It starts when its directory is restored";
         }
     }
+
+    /// <summary>The last failure was that of a migration, and a migration has succeeded since.</summary>
+    private static bool IsCorrectedMigration(ModuleAgent agent, MachineSnapshot snapshot) =>
+        snapshot.Restarts == agent.Account.RestartsBeforeMigration
+        && snapshot.RestartReason.StartsWith(StoreMigration.Failed, StringComparison.Ordinal);
 
     private bool WasRestarted(string module, int restarts)
     {

@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Host;
@@ -119,6 +120,23 @@ public sealed class StoreMigrationStepTests
 
         await test.UntilAsync("keeper", status => status.LastError.Contains(error, StringComparison.Ordinal), "refused");
         Assert.True(StoreVersionRecord.Records.Find(test.Backend.Store, "keeper").Value is { Version: 3, MigratingFrom: 2 });
+    }
+
+    [Fact]
+    public async Task The_warning_about_a_failed_migration_clears_when_the_corrected_one_has_succeeded()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var test = await StartAsync("python", """ "store_version": 3 """, Finished);
+        await test.CallAsync("seen");
+        test.Backend.SetStore([Key], Unfinished);
+        bool IsWarned() => test.Backend.Checks.Any(static check => check.Key == "MGR_MODULE_RESTARTED");
+
+        test.WriteFile("keeper", "module.py", Python.Replace("'from %d' % from_version", "1 / 0", StringComparison.Ordinal));
+        await Eventually.SeeAsync(IsWarned, static isWarned => isWarned, "the warning", token);
+
+        test.WriteFile("keeper", "module.py", Python);
+        await test.UntilRunningAsync("keeper");
+        await Eventually.SeeAsync(IsWarned, static isWarned => !isWarned, "no warning", token);
     }
 
     private static TheoryDataRow<string, string> Full(string language, string field) =>
