@@ -76,6 +76,7 @@ internal sealed partial class HandlerCheck(
     private async Task TryAsync(Handler handler, CancellationToken cancellationToken)
     {
         var (before, denials) = (Status, offline.Denials);
+        var heldBefore = await FindLastHeldAsync(cancellationToken);
         warnings.Clear();
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(HandlerTimeout);
@@ -98,6 +99,10 @@ internal sealed partial class HandlerCheck(
         {
             ReportMissingReply(handler, reason);
         }
+        else if (!isDenied && (hasThrown || !result.IsSuccess) && await FindLastHeldAsync(cancellationToken) > heldBefore)
+        {
+            Print("note", $"{handler.Name} failed after a change to the cluster, which this check holds back");
+        }
         else if (!isDenied && !hasThrown)
         {
             // An error that the module returns on purpose, such as "not configured", is not a fault.
@@ -111,6 +116,19 @@ internal sealed partial class HandlerCheck(
         {
             Problems.Add($"{handler.Name}: {(warnings.IsEmpty ? result.Status : string.Join('\n', warnings))}");
         }
+    }
+
+    /// <returns>The number of the last action that failed because observe mode held it back, or 0.</returns>
+    private async Task<long> FindLastHeldAsync(CancellationToken cancellationToken)
+    {
+        if (plugin.Manifest is not { FailsHeldChanges: true })
+        {
+            return 0;
+        }
+
+        var list = new JsonObject { ["prefix"] = "module actions", ["module"] = plugin.Name, ["format"] = "json" };
+        var actions = JsonNode.Parse((await ExecuteAsync(list, cancellationToken)).Output.Span)!.AsArray();
+        return (long?)actions.LastOrDefault(static action => $"{action!["result"]}" == "observed")?["number"] ?? 0;
     }
 
     /// <summary>Without a recording, the check cannot know whether the handler works on Ceph.</summary>

@@ -6,6 +6,7 @@ using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
 using MgrPlatform.Modules.Tables;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
@@ -105,7 +106,23 @@ internal sealed class ActionCommands(HostEnvironment env, ModuleDirectory module
             agent.Post(new ModuleInput.Reload()); // Only a new run gets another key, and the mode may have caused the failure.
         }
 
-        return CommandResult.Success($"module '{agent.Name}' is in act mode: its changes are sent from now on\n");
+        var warning = wasObserved ? WarnOfStoredData(agent) : "";
+        return CommandResult.Success($"module '{agent.Name}' is in act mode: its changes are sent from now on\n", warning);
+    }
+
+    private string WarnOfStoredData(ModuleAgent agent)
+    {
+        var mayBeMisled = agent.Plugin is { } plugin && !ActionGate.FailsHeldChanges(plugin);
+        var stored = actionLog.TakePretense(agent.Name) switch
+        {
+            Pretense.Stored => "stored",
+            Pretense.Unknown when mayBeMisled && env.Backend.Store.Below(StoreKey.PrefixOf(agent.Name)).Any() => "may have stored",
+            _ => null,
+        };
+        return stored is null
+            ? ""
+            : $"warning: module '{agent.Name}' {stored} data after a change that was not sent, so its data may show that change as made. "
+                + $"Held changes are not replayed; compare its data with 'ceph module actions {agent.Name}'";
     }
 
     private static string[] Row(ModuleAction action)

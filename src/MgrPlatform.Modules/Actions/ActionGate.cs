@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
@@ -58,22 +59,27 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
     }
 
     /// <summary>Records a change that is not made.</summary>
-    /// <exception cref="ModuleCallException">The caller is a gateway, which would report a pretended success to its client.</exception>
+    /// <exception cref="ModuleCallException">The caller must not get a pretended success.</exception>
     public void HoldBack(ModuleCalls caller, ActionText text, JsonElement parameters)
     {
         var module = caller.Agent.Name;
         actionLog.Add(module, Trigger(caller, parameters), text.Line, ModuleAction.Observed);
-        if (IsGateway(caller))
+        if (FailsHeldChanges(caller.Plugin))
         {
             throw NotMade(module, "nothing was sent");
         }
+
+        actionLog.NotePretendedSuccess(module);
     }
 
-    /// <summary>Lets another module handle a request. For a gateway, it fails if that module's changes for it were held back.</summary>
+    /// <summary>Records that the module writes its own data, which may claim that a held change was made.</summary>
+    public void NoteOwnWrite(ModuleCalls caller) => actionLog.NoteOwnWrite(caller.Agent.Name);
+
+    /// <summary>Lets another module handle a request. It may fail if that module's changes for it were held back.</summary>
     /// <param name="trigger">How the action log of <paramref name="module"/> names the request.</param>
     public async Task<T> ForwardAsync<T>(ModuleCalls caller, string module, string trigger, Func<Task<T>> forward)
     {
-        if (!IsGateway(caller))
+        if (!FailsHeldChanges(caller.Plugin))
         {
             return await forward();
         }
@@ -94,10 +100,15 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
         ModuleText.Cut(reason, MaxErrorLength));
 
     /// <summary>A gateway, such as <c>rest</c>, acts for people and scripts and not on its own.</summary>
-    public static bool IsGateway(ModuleCalls caller) => caller.Plugin.Capabilities is { CallRoutes: true, IsUnrestricted: false };
+    public static bool IsGateway(ModuleCalls caller) => IsGateway(caller.Plugin);
+
+    /// <summary>A gateway needs no field in its manifest, because it would pass a pretended success on to its client.</summary>
+    public static bool FailsHeldChanges(Plugin plugin) => plugin.Manifest is { FailsHeldChanges: true } || IsGateway(plugin);
 
     public ModuleCallException NotMade(string module, string effect) => new(
         -Errno.PermissionDenied, $"module '{module}' is in observe mode, so {effect}; to allow changes, run: {modes.ActCommand(module)}");
+
+    private static bool IsGateway(Plugin plugin) => plugin.Capabilities is { CallRoutes: true, IsUnrestricted: false };
 
     private string Trigger(ModuleCalls caller, JsonElement parameters) => triggers.Describe(caller.Agent, caller.Run, parameters);
 

@@ -70,6 +70,45 @@ internal sealed partial class ActionLog(IModuleBackend backend, TimeProvider tim
         }
     }
 
+    public void NotePretendedSuccess(string module)
+    {
+        lock (_lock)
+        {
+            if (RingOf(module) is { Pretense: Pretense.None } ring)
+            {
+                ring.Pretense = Pretense.NothingStored;
+            }
+        }
+    }
+
+    public void NoteOwnWrite(string module)
+    {
+        lock (_lock)
+        {
+            if (_rings.GetValueOrDefault(module) is { Pretense: Pretense.NothingStored } ring)
+            {
+                ring.Pretense = Pretense.Stored;
+            }
+        }
+    }
+
+    /// <summary>Returns the state and resets it, for a switch to act mode.</summary>
+    public Pretense TakePretense(string module)
+    {
+        lock (_lock)
+        {
+            if (!Has(module))
+            {
+                return Pretense.None;
+            }
+
+            var ring = RingOf(module);
+            var pretense = ring.Pretense;
+            ring.Pretense = Pretense.None;
+            return pretense;
+        }
+    }
+
     /// <summary>Stores what has not been stored yet. Returns after a short time even if the monitors do not respond.</summary>
     public async Task FlushAsync()
     {

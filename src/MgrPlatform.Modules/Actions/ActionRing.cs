@@ -26,12 +26,18 @@ internal sealed class ActionRing
             _actions[IndexOf(action.Number)] = action;
             _last = action.Number;
         }
+
+        var lastChange = Latest().LastOrDefault(static action => action.Result is ModuleAction.Observed or ModuleAction.Succeeded);
+        Pretense = lastChange?.Result == ModuleAction.Observed ? Pretense.Unknown : Pretense.None;
     }
 
     public bool HasUnsaved => _unsaved.Count > 0;
 
     /// <summary>Actions that observe mode has held back since this manager became active.</summary>
     public long ObservedCount { get; private set; }
+
+    /// <summary>Covers the time since the module was last switched to act mode. It is not stored.</summary>
+    public Pretense Pretense { get; set; }
 
     /// <summary>Oldest first.</summary>
     public ModuleAction[] Latest() =>

@@ -46,6 +46,7 @@ internal sealed class CallGuard(ActionGate gate, ModuleModes modes) : ICallGuard
             case CallPlan.Librados librados:
                 return await librados.Run();
             case CallPlan.OwnWrite write:
+                gate.NoteOwnWrite(caller);
                 await caller.Changes.WriteAsync(write.Write, write.Key, write.Size, cancellationToken);
                 return write.Result;
             case CallPlan.OwnChange own:

@@ -80,7 +80,7 @@ public static partial class ManifestReader
                 root, "",
                 ["$schema", "name", "version", "description", "language", "command", "entry", "interpreter",
                     "isolation", "engine", "standby", "requires", "capabilities", "sandbox", "limits", "pages", "compatibility", "level",
-                    "store_version", "keep_ports", NeededSdk.Field]);
+                    "store_version", "keep_ports", "held_changes", NeededSdk.Field]);
             if (NeededSdk.FindProblem(root) is { } sdkProblem)
             {
                 _problems.Insert(0, sdkProblem); // Unknown fields are probably those of the newer version.
@@ -136,6 +136,7 @@ public static partial class ManifestReader
                 StoreVersion = Integer(root, "store_version", 1, int.MaxValue, 1, path: ""),
                 HasStoreVersion = root.TryGetProperty("store_version", out _),
                 KeepsPorts = Flag(root, "keep_ports", path: ""),
+                FailsHeldChanges = Choice(root, "held_changes", required: false, "succeed", "fail") == "fail",
                 Requires = root.TryGetProperty("requires", out var requires)
                     ? new RequirementsReader(_problems).Read(requires)
                     : PluginRequirements.None,

@@ -50,6 +50,9 @@ public sealed record PluginManifest(
     /// <summary>The code gets its listening sockets from the host. Other code may bind the same ports directly.</summary>
     public bool KeepsPorts { get; init; }
 
+    /// <summary>A change that observe mode holds back fails, instead of returning an empty success.</summary>
+    public bool FailsHeldChanges { get; init; }
+
     /// <summary>The file name of a .NET module's assembly.</summary>
     public string Assembly => Entry is { } entry && entry.EndsWith(".dll", StringComparison.Ordinal) ? entry : $"{Name}.dll";
 

@@ -97,7 +97,8 @@ public sealed class ManifestReaderTests
         "\"lenguage\": \"x\"",
         "lenguage: unknown field; valid fields are name, version, description, language, command, entry, "
         + "interpreter, isolation, engine, standby, requires, capabilities, sandbox, limits, pages, compatibility, level, "
-        + "store_version, keep_ports, sdk_version")]
+        + "store_version, keep_ports, held_changes, sdk_version")]
+    [InlineData("\"held_changes\": \"error\"", "held_changes: 'error' is not one of succeed, fail")]
     public void Each_error_names_its_field(string field, string problem)
     {
         var json = JsonNode.Parse("""{"name": "a", "language": "python"}""")!.AsObject();
