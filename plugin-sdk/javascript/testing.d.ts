@@ -140,6 +140,8 @@ export interface ClusterOptions {
   store?: string | URL;
   /** The module's options, which are set before it starts. */
   options?: Record<string, string | number | boolean>;
+  /** Starts the module in observe mode, as a sidecar does by default. */
+  observe?: boolean;
 }
 
 export interface ClusterResponse {

@@ -39,11 +39,13 @@ class Cluster:
 
     def __init__(self, plugin: _Path, *, osds: Optional[int] = None, pgs: Optional[int] = None, snapshot: Optional[_Path] = None,
                  db_size: Optional[str] = None, options: Optional[Mapping[str, Union[str, int, float, bool]]] = None,
-                 store: Optional[_Path] = None) -> None:
+                 store: Optional[_Path] = None, observe: bool = False) -> None:
         command = [os.environ.get("MGRP") or "mgrp", "module", "test-cluster", os.path.abspath(plugin), "--python", sys.executable]
         for flag, value in (("--osds", osds), ("--pgs", pgs), ("--from", snapshot), ("--db-size", db_size), ("--store", store)):
             if value is not None:
                 command += [flag, str(value)]
+        if observe:
+            command.append("--observe")
         for name, setting in (options or {}).items():
             command += ["--option", f"{name}={setting if isinstance(setting, str) else json.dumps(setting)}"]
         try:

@@ -18,6 +18,9 @@ public sealed class ClusterOptions
     /// <summary>A file from <c>ceph module export</c>. The module starts on its data, and first migrates it if it is older.</summary>
     public string? Store { get; init; }
 
+    /// <summary>Starts the module in observe mode, as a sidecar does by default.</summary>
+    public bool Observe { get; init; }
+
     /// <summary>The module's options, which are set before it starts.</summary>
     public IDictionary<string, string> Options { get; } = new Dictionary<string, string>();
 }

@@ -14,38 +14,28 @@ internal static class PackageLoadCheck
     public static async Task RunAsync(
         string package, ModuleLevel level, DevOptions options, GivenOption[] given, CancellationToken cancellationToken)
     {
-        var scratch = TemporaryDirectory.Create("mgrp-trial-");
-        try
+        using var unpacked = new UnpackedPackage(package, cancellationToken);
+        var plugin = unpacked.Plugin;
+        var inspected = LoadResult.Inspect(plugin);
+        LoadReport.Require(plugin.Name, inspected);
+        options = options with
         {
-            using var reader = PackageReader.Open(package);
-            var folder = Path.Combine(scratch.FullName, reader.Contents.Name);
-            reader.Unpack(folder, cancellationToken);
-            var plugin = PluginCatalog.Read(folder);
-            var inspected = LoadResult.Inspect(plugin);
-            LoadReport.Require(plugin.Name, inspected);
-            options = options with
-            {
-                PluginPaths = [folder],
-                AdjustManager = static manager => manager with { AdjustHost = static host => host with { DescribesDisabled = false } },
-            };
-            await SinglePlugin.WithClusterAsync(plugin, options, static (_, _) => { }, LoadAsync, cancellationToken);
+            PluginPaths = [plugin.Folder],
+            AdjustManager = static manager => manager with { AdjustHost = static host => host with { DescribesDisabled = false } },
+        };
+        await SinglePlugin.WithClusterAsync(plugin, options, static (_, _) => { }, LoadAsync, cancellationToken);
 
-            async Task LoadAsync(LocalCluster cluster)
-            {
-                var host = SinglePlugin.HostOf(cluster);
-                await GivenOption.ApplyAllAsync(given, host, plugin.Name, cancellationToken);
-                var result = await host.DescribeAsync(plugin.Name, cancellationToken);
-                result = plugin.Level.Has(LevelRule.StrictChecks) ? result : result.ForLenientPack();
-                result = level.Has(LevelRule.LostCommands) ? result.WithLostCommandsAsErrors() : result;
-
-                // The manifest's notes were printed before the build.
-                RefuseErrors(plugin, result with { Notes = result.Notes.RemoveRange(inspected.Notes) });
-                await ReportProblemAsync(plugin, result);
-            }
-        }
-        finally
+        async Task LoadAsync(LocalCluster cluster)
         {
-            scratch.Delete(recursive: true);
+            var host = SinglePlugin.HostOf(cluster);
+            await GivenOption.ApplyAllAsync(given, host, plugin.Name, cancellationToken);
+            var result = await host.DescribeAsync(plugin.Name, cancellationToken);
+            result = plugin.Level.Has(LevelRule.StrictChecks) ? result : result.ForLenientPack();
+            result = level.Has(LevelRule.LostCommands) ? result.WithLostCommandsAsErrors() : result;
+
+            // The manifest's notes were printed before the build.
+            RefuseErrors(plugin, result with { Notes = result.Notes.RemoveRange(inspected.Notes) });
+            await ReportProblemAsync(plugin, result);
         }
     }
 

@@ -28,7 +28,7 @@ internal static class CheckCommand
 
     public static Command Create()
     {
-        var path = new Argument<string>("path") { Description = "The plugin's folder" };
+        var path = new Argument<string>("path") { Description = "The plugin's folder, or a package" };
         var skip = new Option<bool>("--skip-handlers") { Description = "Do not run the module's schedules, routes, pages and commands" };
         var options = new StartOptions();
         var command = new Command("check", "Find what is wrong with a plugin: manifest, permissions, interpreter, code") { path, skip };
@@ -36,9 +36,10 @@ internal static class CheckCommand
         storage.AddTo(command);
         options.AddTo(command);
         options.AddStore(command);
-        command.SetAction((parsed, cancellationToken) =>
+        command.SetAction(async (parsed, cancellationToken) =>
         {
-            var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
+            using var package = UnpackedPackage.IfPackage(parsed.GetRequiredValue(path), cancellationToken);
+            var plugin = package?.Plugin ?? SinglePlugin.Read(parsed.GetRequiredValue(path));
             var (offline, now) = (parsed.GetValue(skip) ? null : new OfflineMode(), DateTimeOffset.UtcNow);
 
             // The clock stands still, so that no schedule becomes due while the module has the network.
@@ -46,7 +47,7 @@ internal static class CheckCommand
             {
                 AdjustManager = manager => manager with { AdjustHost = host => host with { WorkClock = () => now, Offline = offline } },
             };
-            return RunAsync(plugin, cluster, options.StateIn(parsed), parsed.InvocationConfiguration.Output, cancellationToken);
+            return await RunAsync(plugin, cluster, options.StateIn(parsed), parsed.InvocationConfiguration.Output, cancellationToken);
         });
         return command;
     }
@@ -148,7 +149,7 @@ internal static class CheckCommand
 
         var advice = JintAdvice.For(plugin, computes: status.CpuPercent > HighCpuPercent).Append(host.FindSandboxWarning(plugin.Name));
         var dropped = remarks.Where(static line => line.StartsWith(LevelAdvice.DroppedWrite, StringComparison.Ordinal)).Distinct();
-        result = result with { Notes = [.. result.Notes, .. advice.OfType<string>(), .. dropped] };
+        result = result with { Notes = [.. result.Notes, .. advice.OfType<string>(), .. dropped, .. FindShadowed(plugin, commands)] };
 
         List<string> problems = [.. remarks.Except(result.Errors).Except(result.Notes)];
         if (host.Options.Offline is { } offline && problems.Count == 0 && result.Errors.IsEmpty)
@@ -187,6 +188,14 @@ internal static class CheckCommand
         PrintLevel(plugin, moduleLevel, uses, output);
         return (result, problems);
     }
+
+    /// <summary>The modules of ceph-mgr are left out, because their commands are released with these names.</summary>
+    private static IEnumerable<string> FindShadowed(Plugin plugin, IEnumerable<CommandEntry> commands) =>
+        from command in commands
+        from argument in command.Signature.Arguments
+        where !plugin.IsCephPlugin && argument.Name is "name" or "id" or "user" or "cluster"
+        select $"the command '{command.Prefix}' has the argument '{argument.Name}', "
+            + $"but the ceph CLI takes --{argument.Name} for itself; rename the argument";
 
     private static void PrintLevel(Plugin plugin, ModuleLevel level, IEnumerable<LevelUse> uses, TextWriter output)
     {

@@ -27,6 +27,13 @@ internal static class TestClusterCommand
         storage.AddTo(command);
         run.AddTo(command);
         run.AddStore(command);
+        var observe = new Option<bool>("--observe") { Description = "Start the module in observe mode" };
+        var cache = new Option<string>("--build-cache")
+        {
+            Description = "Share the build of a .NET project with other test clusters that name this directory", HelpName = "directory",
+        };
+        command.Options.Add(observe);
+        command.Options.Add(cache);
         command.SetAction(async (parsed, cancellationToken) =>
         {
             await using var output = new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true };
@@ -38,13 +45,18 @@ internal static class TestClusterCommand
                 SinglePlugin.Inspect(plugin);
                 var clock = new TestClock();
                 var scrubs = new ScrubOrders();
-                var options = ForTests(storage.Apply(parsed, run.ClusterFor(parsed, plugin)), clock, scrubs);
+                var options = ForTests(storage.Apply(parsed, run.ClusterFor(parsed, plugin)), clock, scrubs, parsed.GetValue(cache));
                 await SinglePlugin.WithClusterAsync(plugin, options, PrintWarning, StartAsync, cancellationToken);
                 return ExitCode.Success;
 
                 async Task StartAsync(LocalCluster cluster)
                 {
                     cluster.Managers.Echo = (level, category, line) => PrintWarning(category == plugin.Name ? level : LogLevel.Debug, line);
+                    if (parsed.GetValue(observe))
+                    {
+                        await ObserveAsync(cluster, plugin.Name, cancellationToken);
+                    }
+
                     var status = await SinglePlugin.EnableAsync(cluster, plugin, given, cancellationToken);
                     var host = SinglePlugin.HostOf(cluster);
                     var failure = await given.WaitForMigrationAsync(host, plugin.Name, cancellationToken);
@@ -67,7 +79,7 @@ internal static class TestClusterCommand
     }
 
     /// <summary>Nothing changes unless the test asks for it: not the time, the data or the module's code.</summary>
-    private static DevOptions ForTests(DevOptions options, TestClock clock, ScrubOrders scrubs)
+    private static DevOptions ForTests(DevOptions options, TestClock clock, ScrubOrders scrubs, string? buildCache)
     {
         var pgs = options.Pgs ?? (options.Osds is >= ClusterGenerator.MinOsds and var osds ? ClusterGenerator.DefaultPgs(osds) : null);
         var canBackfill = pgs is not null || options.Snapshot is not null;
@@ -83,9 +95,22 @@ internal static class TestClusterCommand
             {
                 PgClock = () => clock.Now,
                 ScrubOrderSent = scrubs.OnSent,
-                AdjustHost = host => host with { WorkClock = () => clock.Now, ScanInterval = TimeSpan.Zero, DescribesDisabled = false },
+                AdjustHost = host => host with
+                {
+                    WorkClock = () => clock.Now, ScanInterval = TimeSpan.Zero, DescribesDisabled = false, BuildCache = buildCache,
+                },
             },
         };
+    }
+
+    private static async Task ObserveAsync(LocalCluster cluster, string module, CancellationToken cancellationToken)
+    {
+        var command = new JsonObject { ["prefix"] = "module mode", ["module"] = module, ["mode"] = "observe" };
+        var request = new CommandRequest(command, default, CommandCaller.Local);
+        if (await SinglePlugin.HostOf(cluster).ExecuteAsync(request, cancellationToken) is { IsSuccess: false } refused)
+        {
+            throw new CommandLineException(refused.Status);
+        }
     }
 
     private static void PrintWarning(LogLevel level, string line)

@@ -55,6 +55,9 @@ public sealed record ModuleHostOptions
     /// </summary>
     public bool BuildSources { get; init; }
 
+    /// <summary>A directory through which the test clusters of one test run share what they build, or null.</summary>
+    public string? BuildCache { get; init; }
+
     /// <summary>
     /// An enabled module that is in no plugin path is logged once and is not an error. This is for clusters that have another manager's
     /// modules enabled.

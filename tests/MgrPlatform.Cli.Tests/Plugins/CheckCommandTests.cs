@@ -29,6 +29,10 @@ public sealed class CheckCommandTests
                 def osd(self, request):
                     "Show an OSD"
 
+                @CLIReadCommand("hello find")
+                def find(self, name: str, pool: str):
+                    "Find something"
+
                 def migrate_store(self):
                     "Not the host's step"
 
@@ -48,6 +52,8 @@ public sealed class CheckCommandTests
         Assert.Contains("  skipped  route GET /osds/{id}: it needs arguments\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("notify   osd_map", run.Output, StringComparison.Ordinal);
         Assert.Contains("  note     the migration step never runs", run.Output, StringComparison.Ordinal);
+        Assert.Contains("warning: the command 'hello find' has the argument 'name'", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("'pool'", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -111,6 +111,20 @@ public sealed class StoreFlagTests : IDisposable
     }
 
     [Fact]
+    public async Task Check_migrates_the_data_with_a_package()
+    {
+        Expect(0, "m-0.0.0.mgrp", await ToolRun.RunMgrpAsync(_folder, "module", "pack", Plugin, "--no-check"));
+        Directory.Delete(Plugin, recursive: true);
+
+        Expect(0, "migrated 1 key", await ToolRun.RunMgrpAsync(_folder, "module", "check", "m-0.0.0.mgrp", "--store", Export));
+
+        File.WriteAllText(Path.Combine(_folder, "damaged.mgrp"), "text");
+        var damaged = await ToolRun.RunMgrpAsync(_folder, "module", "check", "damaged.mgrp");
+        Assert.NotEqual(0, damaged.ExitCode);
+        Assert.Matches("^mgrp: .*package.*\n$", damaged.Error);
+    }
+
+    [Fact]
     public async Task Current_data_is_not_migrated_and_newer_data_is_refused()
     {
         WriteExport(version: 2, "samples/all");

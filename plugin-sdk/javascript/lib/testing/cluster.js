@@ -40,19 +40,21 @@ class Cluster {
 
   /**
    * @param {string | URL} plugin
-   * @param {{ osds?: number, pgs?: number, snapshot?: string | URL, dbSize?: string, store?: string | URL, options?: object }} [settings]
+   * @param {{ osds?: number, pgs?: number, snapshot?: string | URL, dbSize?: string, store?: string | URL, options?: object,
+   *   observe?: boolean }} [settings]
    */
-  static async start(plugin, { osds, pgs, snapshot, dbSize, store, options = {}, ...others } = {}) {
+  static async start(plugin, { osds, pgs, snapshot, dbSize, store, options = {}, observe = false, ...others } = {}) {
     const [unknown] = Object.keys(others);
     if (unknown) {
-      throw new TypeError(`unknown option '${unknown}'; the options are osds, pgs, snapshot, dbSize, store and options`);
+      throw new TypeError(`unknown option '${unknown}'; the options are osds, pgs, snapshot, dbSize, store, options and observe`);
     }
     const flags = Object.entries({ '--osds': osds, '--pgs': pgs, '--from': snapshot && pathOf(snapshot), '--db-size': dbSize });
     flags.push(['--store', store && pathOf(store)]);
     for (const [name, value] of Object.entries(options)) {
       flags.push(['--option', `${name}=${value}`]);
     }
-    const cluster = new Cluster([pathOf(plugin), ...flags.filter(([, value]) => value !== undefined).flat().map(String)]);
+    const given = flags.filter(([, value]) => value !== undefined).flat().map(String);
+    const cluster = new Cluster([pathOf(plugin), ...given, ...(observe ? ['--observe'] : [])]);
     if (cluster.#child.pid === undefined) {
       throw new ClusterError(`cannot start ${cluster.#child.spawnfile}; add mgrp to PATH, or set MGRP to its path`, ENOENT);
     }

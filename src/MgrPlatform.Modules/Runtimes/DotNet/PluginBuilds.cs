@@ -162,14 +162,23 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
             var publishes = start.Plugin.Level.Has(LevelRule.PublishedFiles);
             var wanted = new ProjectBuild(project, workspace, publishes) { Configuration = configuration };
             var key = (start.Plugin.Name, configuration);
-            if (_builds.GetValueOrDefault(key)?.Build != wanted)
-            {
-                _builds[key] = new SourceBuild(options, inputs, wanted);
-            }
-
             start.Folder = publishes ? target : start.Folder;
-            var assembly = Path.Combine(target, AssemblyOf(start.Plugin));
-            await _builds[key].BuildAsync(start, target, () => onCompiling?.Invoke(assembly), cancellationToken);
+
+            // A host that has built the project itself knows all its inputs, including those outside the plugin's directory.
+            await (options.BuildCache is { } cache && !start.UsesDebugger && !_builds.ContainsKey(key)
+                ? new BuildCache(cache).CopyOrBuildAsync(start.Plugin, target, RunBuildAsync, cancellationToken)
+                : RunBuildAsync());
+
+            Task RunBuildAsync()
+            {
+                if (_builds.GetValueOrDefault(key)?.Build != wanted)
+                {
+                    _builds[key] = new SourceBuild(options, inputs, wanted);
+                }
+
+                var assembly = Path.Combine(target, AssemblyOf(start.Plugin));
+                return _builds[key].BuildAsync(start, target, () => onCompiling?.Invoke(assembly), cancellationToken);
+            }
         }
         finally
         {

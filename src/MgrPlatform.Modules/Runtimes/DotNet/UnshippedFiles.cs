@@ -10,6 +10,7 @@ namespace MgrPlatform.Modules.Runtimes.DotNet;
 internal static partial class UnshippedFiles
 {
     private const int MaxNamed = 5;
+    private const int MaxKeyFileSize = 64 << 10;
 
     /// <returns>A warning that tells how to ship them, or null.</returns>
     public static string? Describe(ProjectBuild build, RecordedProject[] projects, IgnoreFile ignored)
@@ -23,7 +24,7 @@ internal static partial class UnshippedFiles
             && !ForDevelopers().IsMatch(PathOf(entry));
         var missing = FolderFiles.Walk(build.Folder, MayBeData)
             .Take(FolderFiles.Limit)
-            .Where(entry => unused.Contains(entry.Path))
+            .Where(entry => unused.Contains(entry.Path) && !IsPrivateKey(entry.Path))
             .Select(PathOf)
             .Where(path => !File.Exists(Path.Combine(build.Output, path)))
             .Order(StringComparer.Ordinal)
@@ -39,6 +40,20 @@ internal static partial class UnshippedFiles
             + $" To ship a file, add <None Update=\"{SecurityElement.Escape(ModuleText.OneLine(pattern))}\" "
             + $"CopyToOutputDirectory=\"PreserveNewest\" /> to an ItemGroup in {Path.GetFileName(build.Project)}. "
             + $"If the module does not need it, list it in {IgnoreFile.Name}";
+    }
+
+    /// <summary>Such a file is usually the key that signs the package, and must never be shipped.</summary>
+    private static bool IsPrivateKey(string path)
+    {
+        try
+        {
+            return new FileInfo(File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path).Length is > 0 and <= MaxKeyFileSize
+                && File.ReadAllBytes(path).AsSpan().IndexOf("PRIVATE KEY-----"u8) >= 0;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     [GeneratedRegex(

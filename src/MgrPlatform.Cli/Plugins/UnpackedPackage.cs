@@ -1,0 +1,45 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Packages;
+
+namespace MgrPlatform.Cli.Plugins;
+
+/// <summary>The files of a package in a temporary directory, which exists until this is disposed.</summary>
+internal sealed class UnpackedPackage : IDisposable
+{
+    private readonly DirectoryInfo _scratch = TemporaryDirectory.Create("mgrp-trial-");
+
+    public UnpackedPackage(string package, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var reader = PackageReader.Open(package);
+            var folder = Path.Combine(_scratch.FullName, reader.Contents.Name);
+            reader.Unpack(folder, cancellationToken);
+            Plugin = PluginCatalog.Read(folder);
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    public Plugin Plugin { get; }
+
+    /// <returns>Null if the path is not a file with the extension of a package.</returns>
+    /// <exception cref="CommandLineException">The package is damaged or unreadable.</exception>
+    public static UnpackedPackage? IfPackage(string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return Path.GetExtension(path) == ".mgrp" && File.Exists(path) ? new UnpackedPackage(path, cancellationToken) : null;
+        }
+        catch (Exception error) when (error is CommandException or IOException or UnauthorizedAccessException)
+        {
+            throw new CommandLineException($"cannot read the package {path}: {error.Message}", ExitCode.Failure);
+        }
+    }
+
+    public void Dispose() => _scratch.Delete(recursive: true);
+}
