@@ -57,10 +57,14 @@ internal sealed class OperatorModel(World world, string module)
         IsCalm &= _open.Count == 0;
         var used = BitsOf(_open);
         attempt.Bit = ~used & (used + 1);
-        if (_open.Find(other => ReferenceEquals(other.Order, attempt.Order)) is { } lost)
+        var lost = _open.FindLast(other => ReferenceEquals(other.Order, attempt.Order));
+        attempt.IsResent = lost is not null;
+
+        // A successor with a lagging view can still run the replaced code, so a lost restore stays open until the next observation.
+        if (lost is not null && !(world.ViewLag > 0 && attempt.Order.RestoresData))
         {
             // The monitors refuse the writes of the manager that got it first, so that attempt has had its effect or has none.
-            (attempt.Bit, attempt.IsResent) = (lost.Bit, true);
+            attempt.Bit = lost.Bit;
             _open.Remove(lost);
             _states = [.. _states.Select(state => state with { Acted = state.Acted & ~lost.Bit })];
         }
