@@ -8,7 +8,8 @@ using MgrPlatform.Manager.Term;
 namespace MgrPlatform.Manager.Sidecar;
 
 /// <summary>Sends a sidecar's commands to the cluster with the client's key.</summary>
-internal sealed class ClientCommands(ClusterClient client, ClusterState state)
+/// <param name="sessions">Null if the process is too short-lived for the key's capabilities to change.</param>
+internal sealed class ClientCommands(ClusterClient client, ClusterState state, RenewedSessions? sessions = null)
 {
     public const string NeededCaps = "the key needs the capabilities mon 'allow r' mgr 'allow r'";
     public const string NoManager = "no manager is active";
@@ -48,8 +49,22 @@ internal sealed class ClientCommands(ClusterClient client, ClusterState state)
         return prefix != CommandDescriptions.Prefix && CommandCatalog.Manager.Table.Find(prefix) is not null;
     }
 
-    private async Task<CommandResult> RouteAsync(
+    /// <summary>A command that fails with EACCES for another reason may have had effects, so it must not be sent again.</summary>
+    private static bool LacksCaps(CommandTarget target, CommandResult result) =>
+        result.Code == -Errno.AccessDenied && (target.IsDaemon || result.Status.StartsWith("access denied", StringComparison.Ordinal));
+
+    private Task<CommandResult> RouteAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var kind = $"{target.Type} {target.IsDaemon} {command["prefix"]}";
+        return sessions?.SendAsync(kind, SendWithAsync, result => LacksCaps(target, result), cancellationToken) ?? SendWithAsync(client);
+
+        Task<CommandResult> SendWithAsync(ClusterClient sender) => DeliverAsync(sender, target, command, input, timeout, cancellationToken);
+    }
+
+    private static async Task<CommandResult> DeliverAsync(
+        ClusterClient client, CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, TimeSpan timeout,
+        CancellationToken cancellationToken)
     {
         var text = command.ToJsonString();
         try

@@ -32,6 +32,7 @@ internal sealed class ClientSource : IClusterSource
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly InputQueue<TermInput> _inputs = TermQueue.Create();
+    private readonly RenewedSessions? _sessions;
     private readonly ClientCommands _commands;
     private readonly DescriptionCache _descriptions;
     private readonly TaskCompletionSource _hasMaps = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -59,7 +60,8 @@ internal sealed class ClientSource : IClusterSource
         _isLongRunning = isLongRunning;
         _time = time;
         _logger = logger;
-        _commands = new ClientCommands(client, view.State);
+        _sessions = isLongRunning ? new RenewedSessions(client, time) : null;
+        _commands = new ClientCommands(client, view.State, _sessions);
         _descriptions = new DescriptionCache(_commands.SendAsync, new TargetVersions(view.State).Find, () => HasMonitorSession, time);
         var daemons = new FetchedDaemons(view, backend, _commands.QueryAsync);
         _statistics = new FetchedStatistics(view, () => _commands.QueryAsync(new JsonObject { ["prefix"] = "pg getmap" }), time);
@@ -152,6 +154,7 @@ internal sealed class ClientSource : IClusterSource
         _listening?.Dispose();
         _inputs.Complete();
         await Running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await (_sessions?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 
     private async Task<bool> ArrivesAsync(Task arrival, CancellationToken cancellationToken)

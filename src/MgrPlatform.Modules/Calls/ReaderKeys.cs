@@ -57,7 +57,8 @@ internal sealed partial class ReaderKeys(HostEnvironment env, RunFolder runFolde
             throw Refuse(
                 $"To create it and let {host.Name} fetch it, run:\n{create}\n"
                 + $"  ceph auth caps {host.Name} mon 'allow r, {RadosLogin.ReaderGrant}' mgr 'allow r'\n"
-                + $"The second line replaces the capabilities of {host.Name}, so add any others that it has. Then start mgrp again.");
+                + $"The second line replaces the capabilities of {host.Name}, so add any others that it has. "
+                + $"Then run: {env.Options.Hints.Line($"module reload {module}")}");
         }
 
         var entry = JsonElement.Parse(OutputOf(reply).Span)[0];
