@@ -184,7 +184,9 @@ internal sealed class PackageInstaller(
 
         if (!order.IsUpgrade)
         {
-            return new CommandException(Errno.Exists, $"{module} {installed} is installed; 'ceph module upgrade {module}' replaces it");
+            var source = order.Url is null ? $"{module} -i FILE" : $"{module} --url URL --sha256 {sha256}";
+            source = order.Url is not null && order.Version is not null ? $"{module}@{contents.Version}" : source; // From the index.
+            return new CommandException(Errno.Exists, $"{module} {installed} is installed; 'ceph module upgrade {source}' replaces it");
         }
 
         if (order.IsNewestOfIndex && PackageVersion.IsOlder(contents.Version, than: installed))

@@ -64,7 +64,8 @@ internal static class PackageOptionList
         if (options.Keys.FirstOrDefault(name => secrets.IsSecret(module, declarations, name)) is { } secret)
         {
             throw new CommandException(
-                Errno.Invalid, $"the option '{secret}' is secret, so nothing was changed; use 'ceph module secret set {module} {secret}'");
+                Errno.Invalid,
+                $"the option '{secret}' is secret, so nothing was changed; use 'ceph module secret set {module} {secret} -i FILE'");
         }
     }
 

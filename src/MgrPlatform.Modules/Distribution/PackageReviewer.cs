@@ -77,7 +77,7 @@ internal sealed class PackageReviewer(
         {
             reason = setting.IsOff
                 ? $"the option {key} is 'off'; remove it with 'ceph config rm mgr {key}'"
-                : $"its manifest has no \"sandbox\"; add one, or impose one with 'ceph config set mgr {key} on'";
+                : $"its manifest has no \"sandbox\"; add one, or impose one with 'ceph config set mgr {key} on --force'";
         }
         else if (sandboxes.Kernel.MissingSupport is { } missing)
         {

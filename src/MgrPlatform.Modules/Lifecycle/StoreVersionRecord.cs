@@ -40,7 +40,8 @@ internal sealed record StoreVersionRecord(int Format, int Version, int? Migratin
     public static string? FindConflict(KeySnapshot store, Plugin plugin) => Records.Find(store, plugin.Name) switch
     {
         { Problem: { } problem } => $"the version of its stored data is unknown, because {problem}",
-        { Value.Format: ReplacingFormat } => $"its stored data is half replaced; finish that with 'ceph module import {plugin.Name}'",
+        { Value.Format: ReplacingFormat } =>
+            $"its stored data is half replaced; finish that with 'ceph module import {plugin.Name} -i FILE'",
         { Value: { } stored } when stored.Version > VersionOf(plugin) =>
             $"its stored data has version {stored.Version}, but this code has store_version {VersionOf(plugin)}; install the newer code",
         _ => null,

@@ -23,7 +23,7 @@ public sealed class InstallTests
         Assert.Equal("hello 1.0.0 was installed already and runs", await host.AskAsync("module install", host.Package("1.0.0", 100_000)));
         Assert.Equal(2, host.Pieces.Count);
         await host.RefusesAsync("module rollback hello", null, "is the first version");
-        await host.RefusesAsync("module install", host.Package("2.0.0"), "'ceph module upgrade hello' replaces it");
+        await host.RefusesAsync("module install", host.Package("2.0.0"), "'ceph module upgrade hello -i FILE' replaces it");
         await host.RefusesAsync("module upgrade hello", host.Package("1.0.0"), "raise the version");
         await host.RefusesAsync("module upgrade other", host.Package("2.0.0"), "a package of 'hello', not of 'other'");
 
