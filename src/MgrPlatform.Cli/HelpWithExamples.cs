@@ -24,6 +24,7 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         ],
         ["module new"] = ["mgrp module new hello --lang python", "mgrp module new tape_robot --lang dotnet --dir ~/my-plugins"],
         ["module check"] = ["mgrp module check ~/my-plugins/hello"],
+        ["module allow"] = ["mgrp module allow ~/my-plugins/hello"],
         ["module test-cluster"] = ["mgrp module test-cluster hello --osds 24 --pgs 256        (the SDKs' Cluster class runs this)"],
         ["module dev"] = ["mgrp module dev ~/my-plugins/hello", "hello Ada        (type this at its prompt)"],
         ["module apply"] = ["mgrp module apply modules.yaml --dry-run", "mgrp module apply modules.yaml"],

@@ -28,6 +28,7 @@ internal static partial class Subcommands
             {
                 NewCommand.Create(),
                 CheckCommand.Create(),
+                AllowCommand.Create(),
                 ModuleDevCommand.Create(),
                 TestClusterCommand.Create(),
                 SdkCommand.Create(),

@@ -9,7 +9,7 @@ public static class ProgramCommands
     public static IReadOnlyList<string> Subcommands { get; } =
     [
         "guard", "run", "snapshot", "dev", "sidecar", "completion", "module new", "module check", "module dev", "module test-cluster",
-        "module sdk", "module pack", "module sign", "module show", "module index", "module apply",
+        "module sdk", "module pack", "module sign", "module show", "module index", "module apply", "module allow",
     ];
 
     /// <summary>Whether an adviser's command needs its jobs or stored data, which <c>mgrp run</c> does not keep.</summary>

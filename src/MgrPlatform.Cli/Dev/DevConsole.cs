@@ -19,6 +19,9 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
     /// <summary>The module under development. Its commands take precedence over the prompt's built-in commands.</summary>
     public string? Module { get; init; }
 
+    /// <summary>Runs the commands that only this session has. It returns their exit code, and null for any other command.</summary>
+    public Func<string[], int?> RunOwn { get; init; } = static _ => null;
+
     /// <summary>For a replica, prints what it was created from and what it does not reproduce.</summary>
     public static void Introduce(LocalCluster cluster, DevTerminal terminal)
     {
@@ -63,6 +66,11 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 
     private async Task<int> RunPromptCommandAsync(string[] words, byte[]? input, CancellationToken cancellationToken)
     {
+        if (RunOwn(words) is { } code)
+        {
+            return code;
+        }
+
         if (words is ["help", var topic, ..] && !IsOfModule("help"))
         {
             words = BuiltIn.Contains(topic) && !IsOfModule(topic) ? ["help"] : [.. words[1..], "--help"];

@@ -37,7 +37,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal, DemoC
             await (demo?.EnableModulesAsync(cluster.Admin, cancellationToken) ?? Task.CompletedTask);
             await StartManagersAsync(cluster, cancellationToken);
             await ReportStorageAsync(cluster, cancellationToken);
-            await DevRest.ReportAsync(cluster, terminal, cancellationToken);
+            ReportRoutes(cluster, await DevRest.ReportAsync(cluster, terminal, cancellationToken));
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             await (demo?.AddCSharpModuleAsync(cluster, cancellationToken) ?? Task.CompletedTask);
@@ -98,6 +98,27 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal, DemoC
         }
     }
 
+    private void ReportRoutes(LocalCluster cluster, DevRest? rest)
+    {
+        var routes = new RouteReporter(terminal, () => cluster.Admin.MgrMap?.Services, rest?.Key);
+        cluster.Managers.ModuleChanged += (_, status) => Show(status);
+        foreach (var status in cluster.Managers.Modules)
+        {
+            Show(status);
+        }
+
+        void Show(ModuleStatus status)
+        {
+            if (IsUsers(status))
+            {
+                routes.Show(status);
+            }
+        }
+    }
+
+    private bool IsUsers(ModuleStatus module) =>
+        demo?.Owns(module.Name) != true && options.PluginPaths.Any(path => module.Folder.StartsWith(path, StringComparison.Ordinal));
+
     private void ReportReady(ClusterDirectory files, LocalCluster cluster)
     {
         var modules = cluster.Managers.Modules;
@@ -111,8 +132,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal, DemoC
             SuggestCommands(cluster, shown, where);
         }
 
-        foreach (var module in modules.Where(module => module.State == ModuleState.Disabled && demo?.Owns(module.Name) != true
-            && options.PluginPaths.Any(path => module.Folder.StartsWith(path, StringComparison.Ordinal))))
+        foreach (var module in modules.Where(module => module.State == ModuleState.Disabled && IsUsers(module)))
         {
             terminal.Print($"  mgrp ceph {where}mgr module enable {module.Name}        (found, but not enabled yet)");
         }

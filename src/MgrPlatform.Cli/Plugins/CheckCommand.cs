@@ -26,19 +26,48 @@ internal static class CheckCommand
     private static readonly TimeSpan MinObservationTime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxObservationTime = TimeSpan.FromSeconds(5);
 
-    public static Command Create()
+    public static Command Create() => Create(
+        new Command("check", "Find what is wrong with a plugin: manifest, permissions, interpreter, code"),
+        acceptsPackage: true,
+        static async (check, output) =>
+        {
+            var outcome = await check(output);
+            var code = outcome.Report();
+
+            // The folder of a package was temporary.
+            if (outcome.Denied.Length > 0 && Directory.Exists(outcome.Plugin.Folder))
+            {
+                var folder = ShellWords.Quote(outcome.Plugin.Folder);
+                await Console.Error.WriteLineAsync($"To add the denied capabilities to the manifest, run: mgrp module allow {folder}");
+            }
+
+            return code;
+        });
+
+    /// <summary>Gives a command the arguments of the check.</summary>
+    /// <param name="run">Gets the check and the command's output. Each call of the check reads the plugin again.</param>
+    public static Command Create(
+        Command command, bool acceptsPackage, Func<Func<TextWriter, Task<CheckOutcome>>, TextWriter, Task<int>> run)
     {
-        var path = new Argument<string>("path") { Description = "The plugin's folder, or a package" };
+        var path = new Argument<string>("path")
+        {
+            Description = acceptsPackage ? "The plugin's folder, or a package" : "The plugin's folder",
+        };
         var skip = new Option<bool>("--skip-handlers") { Description = "Do not run the module's schedules, routes, pages and commands" };
         var options = new StartOptions();
-        var command = new Command("check", "Find what is wrong with a plugin: manifest, permissions, interpreter, code") { path, skip };
+        command.Add(path);
+        command.Add(skip);
         var storage = new StorageOptions();
         storage.AddTo(command);
         options.AddTo(command);
         options.AddStore(command);
-        command.SetAction(async (parsed, cancellationToken) =>
+        command.SetAction((parsed, cancellationToken) =>
+            run(output => CheckAsync(parsed, output, cancellationToken), parsed.InvocationConfiguration.Output));
+        return command;
+
+        async Task<CheckOutcome> CheckAsync(ParseResult parsed, TextWriter output, CancellationToken cancellationToken)
         {
-            using var package = UnpackedPackage.IfPackage(parsed.GetRequiredValue(path), cancellationToken);
+            using var package = acceptsPackage ? UnpackedPackage.IfPackage(parsed.GetRequiredValue(path), cancellationToken) : null;
             var plugin = package?.Plugin ?? SinglePlugin.Read(parsed.GetRequiredValue(path));
             var (offline, now) = (parsed.GetValue(skip) ? null : new OfflineMode(), DateTimeOffset.UtcNow);
 
@@ -47,33 +76,31 @@ internal static class CheckCommand
             {
                 AdjustManager = manager => manager with { AdjustHost = host => host with { WorkClock = () => now, Offline = offline } },
             };
-            return await RunAsync(plugin, cluster, options.StateIn(parsed), parsed.InvocationConfiguration.Output, cancellationToken);
-        });
-        return command;
+            return await RunAsync(plugin, cluster, options.StateIn(parsed), output, cancellationToken);
+        }
     }
 
-    private static async Task<int> RunAsync(
+    private static async Task<CheckOutcome> RunAsync(
         Plugin plugin, DevOptions options, StartState given, TextWriter output, CancellationToken cancellationToken)
     {
         var result = LoadResult.Inspect(plugin);
         var problems = result.Problem is null ? [] : FindProblems(plugin, result.Problem);
+        CapabilityEntry[] denied = [];
         if (result is { Problem: null, Errors.IsEmpty: true })
         {
             await SinglePlugin.WithClusterAsync(
                 plugin,
                 options,
                 static (_, line) => Console.Error.WriteLine($"mgrp: {line}"),
-                async cluster => (result, problems) = await TryAsync(cluster, plugin, given, output, cancellationToken),
+                async cluster =>
+                {
+                    (result, problems) = await TryAsync(cluster, plugin, given, output, cancellationToken);
+                    denied = cluster.Managers.Active?.Probe?.Host.ListDenied(plugin.Name) ?? [];
+                },
                 cancellationToken);
         }
 
-        LoadReport.Print(plugin.Name, result with { Notes = [.. result.Notes, .. LevelAdvice.FindMissing(plugin)] });
-        foreach (var problem in problems)
-        {
-            await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: {problem}");
-        }
-
-        return problems.Count == 0 && result.Errors.IsEmpty ? ExitCode.Success : ExitCode.Failure;
+        return new CheckOutcome(plugin, result, problems, denied);
     }
 
     /// <summary>The problems that can be found without running the module, one entry each.</summary>

@@ -83,7 +83,9 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
             var prompt = new PromptLoop(
                 terminal,
                 (words, token) => CephCompletion.CandidatesAsync([.. target, .. words], token),
-                (words, input, token) => CephCommand.RunAtPromptAsync([.. target, .. words], input, TemplateReply.Render, token));
+                (words, input, token) => AllowCommand.RunAtPrompt(words, plugin, sidecar.Modules, terminal) is { } code
+                    ? Task.FromResult(code)
+                    : CephCommand.RunAtPromptAsync([.. target, .. words], input, TemplateReply.Render, token));
             await await Task.WhenAny(prompt.RunAsync(cancellationToken), sidecar.Running, client.Monitors.Running);
         }
         finally
@@ -129,6 +131,13 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
         if (sidecar.Services.TryGetValue("rest", out var address))
         {
             terminal.Print($"console: {address}console/ (log in with NAME:KEY, after typing 'auth_key_create NAME')");
+        }
+
+        var routes = new RouteReporter(terminal, () => sidecar.Services, key: null);
+        sidecar.Modules.ModuleChanged += routes.Show;
+        foreach (var status in sidecar.Modules.Modules)
+        {
+            routes.Show(status);
         }
 
         if (recordPath is not null)

@@ -98,15 +98,13 @@ internal static class ModuleDevCommand
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             using var pointer = DirectoryPointers.ModuleDev.Raise(Environment.CurrentDirectory, cluster.Directory.FullPath);
-            if (await DevRest.ReportAsync(cluster, terminal, cancellationToken) is { } rest)
-            {
-                ReportUrls(cluster, plugin, rest, terminal);
-            }
-
+            ReportUrls(cluster, plugin, await DevRest.ReportAsync(cluster, terminal, cancellationToken), terminal);
             ReportForcedStart(cluster.Managers.Active?.Probe?.Host, plugin, terminal);
             PrintUsage(cluster.Managers.Active?.Commands, cluster.Directory.FullPath, DevPrompt.HelpFor(cluster), plugin, terminal);
             terminal.Print(ReadyLine.Of(cluster.Managers.Modules, program: "", endsPlain: true));
-            await new DevConsole(cluster, terminal) { Module = plugin.Name }.RunAsync(cancellationToken);
+            await new DevConsole(cluster, terminal) { Module = plugin.Name, RunOwn = Allow }.RunAsync(cancellationToken);
+
+            int? Allow(string[] words) => AllowCommand.RunAtPrompt(words, plugin, cluster.Managers.Active?.Probe?.Host, terminal);
         }
     }
 
@@ -117,21 +115,32 @@ internal static class ModuleDevCommand
         var isModules = category == module && line.StartsWith($"{module}: ", StringComparison.Ordinal) && !IsFrom(ModuleLog.HostSource);
         if ((isModules || level >= LogLevel.Warning) && !IsFrom(ModuleLog.ReloadSource))
         {
-            terminal.Print(level, LineLogger.WithCategory(category, line));
+            var canAllow = IsFrom(ModuleLog.HostSource) && line.EndsWith("if it should be allowed", StringComparison.Ordinal)
+                && !line.Contains('*', StringComparison.Ordinal);
+            terminal.Print(level, LineLogger.WithCategory(category, canAllow ? $"{line}, or type 'module allow'" : line));
         }
     }
 
-    private static void ReportUrls(LocalCluster cluster, Plugin plugin, DevRest rest, DevTerminal terminal)
+    private static void ReportUrls(LocalCluster cluster, Plugin plugin, DevRest? rest, DevTerminal terminal)
     {
-        if (plugin.Manifest is { Pages.IsEmpty: false })
+        if (rest is not null && plugin.Manifest is { Pages.IsEmpty: false })
         {
             terminal.Print($"page: {rest.Address}console/#pages/{plugin.Name}");
         }
 
-        foreach (var route in cluster.Managers.Active?.Probe is { } manager ? ModuleRoute.All(manager.Host, plugin.Name) : [])
+        var routes = new RouteReporter(terminal, () => cluster.Admin.MgrMap?.Services, rest?.Key);
+        cluster.Managers.ModuleChanged += (_, status) => Show(status);
+        foreach (var status in cluster.Managers.Modules)
         {
-            var url = $"{rest.Address}api/v2/module/{plugin.Name}/routes{route.Path}";
-            terminal.Print($"route: curl -k -u {rest.Key ?? "NAME:KEY"} -X {route.Method} {url}");
+            Show(status);
+        }
+
+        void Show(ModuleStatus status)
+        {
+            if (status.Name == plugin.Name)
+            {
+                routes.Show(status);
+            }
         }
     }
 

@@ -26,8 +26,13 @@ internal sealed class CallGuard(ActionGate gate, ModuleModes modes) : ICallGuard
         }
 
         var agent = caller.Agent;
-        var advice = $"{missing.What}; add {missing.Entry} to \"capabilities\" in";
+        var advice = $"{missing.What}; {missing.Entry?.AdviseFor(caller.Plugin.Manifest)} in";
         agent.Account.CountDenied(missing.What);
+        if (missing is { Problem: null, Entry: { } entry })
+        {
+            agent.Account.RecordMissing(entry);
+        }
+
         var line = missing.Problem ?? $"{advice} plugin.json if it should be allowed";
         agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, $"denied: {line}");
         throw new ModuleCallException(-Errno.AccessDenied, missing.Problem ?? $"module '{agent.Name}' may not {advice} its plugin.json");

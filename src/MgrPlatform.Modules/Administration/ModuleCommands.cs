@@ -9,6 +9,7 @@ using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Lifecycle.Data;
+using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Settings;
@@ -21,7 +22,7 @@ namespace MgrPlatform.Modules.Administration;
 /// <summary>The commands that list, describe and reload modules.</summary>
 internal sealed class ModuleCommands(
     HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleRegistry plugins, ModuleCommandTable commands,
-    SandboxPlanner sandboxes, ModuleModes modes, InstalledPackages packages) : IHostFeature
+    SandboxPlanner sandboxes, ModuleModes modes, InstalledPackages packages, RouteLocator routes) : IHostFeature
 {
     private static readonly string[] Columns =
         ["NAME", "LANGUAGE", "STATE", "SINCE", "PID", "CPU", "MEMORY", "CALLS", "P99", "RESTARTS", "DENIED", "VERSION", "LAST ERROR"];
@@ -32,7 +33,8 @@ internal sealed class ModuleCommands(
     {
         registry.AddCommand("module ls", ListModules);
         registry.AddCommand("module info", request => request.Format == "plain"
-            ? CommandResult.Success(new ModuleSummary(features, sandboxes, modes, packages).Of(modules.NamedBy(request), env.Backend.Store))
+            ? CommandResult.Success(
+                new ModuleSummary(features, sandboxes, modes, packages, routes).Of(modules.NamedBy(request), env.Backend.Store))
             : Info(modules.NamedBy(request), request.Format));
         registry.AddCommand("module logs", request => Logs(modules.NamedBy(request), request));
         registry.AddCommands("module reload", (request, token) => ReloadAsync(modules.NamedBy(request), request, token));
@@ -156,6 +158,9 @@ internal sealed class ModuleCommands(
             json[section.Name] = List([.. agent.Declarations.In(section).Select(static item => item.Name)]);
         }
 
+        var (url, problem) = routes.Find(agent.Name);
+        json["routes_url"] = url;
+        json["routes_problem"] = problem ?? "";
         json["notify_types"] = List(status.NotifyTypes);
         return CommandOutput.Json(json, format is "json" ? format : "json-pretty");
     }

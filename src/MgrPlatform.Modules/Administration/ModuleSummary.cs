@@ -8,6 +8,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Lifecycle.Data;
+using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Storage;
 using MgrPlatform.Modules.Supervision;
@@ -15,7 +16,8 @@ using MgrPlatform.Modules.Supervision;
 namespace MgrPlatform.Modules.Administration;
 
 /// <summary><c>module info</c> for a person. Programs read the JSON form.</summary>
-internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner sandboxes, ModuleModes modes, InstalledPackages packages)
+internal sealed class ModuleSummary(
+    FeatureRegistry features, SandboxPlanner sandboxes, ModuleModes modes, InstalledPackages packages, RouteLocator routes)
 {
     public string Of(ModuleAgent agent, KeySnapshot store)
     {
@@ -61,6 +63,8 @@ internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner san
         yield return ("State:", $"{status.State.ToString().ToLowerInvariant()} since {Time(status.Since)}");
         yield return ("Condition:", status.Availability.Explanation);
         yield return ("Mode:", modes.IsObserved(status.Name) ? "observe (changes are recorded and not sent)" : "act");
+        var (url, problem) = routes.Find(status.Name);
+        yield return ("Routes URL:", problem is null ? url ?? "" : $"none, because {problem}");
         yield return ("Reason:", status.Reason);
         yield return ("Blocked:", status.BlockedBy);
         yield return ("Reload failed:", status.ReloadProblem);

@@ -43,7 +43,7 @@ internal sealed class ChangeCalls(
         var prefix = command.Request.Prefix;
         return plugin.Capabilities.AllowsCommand(prefix)
             ? null
-            : new($"send '{prefix}'", $"\"commands\": [\"{prefix}\"]") { Action = command.IsChange == false ? null : command.Describe() };
+            : new($"send '{prefix}'", new("commands", prefix)) { Action = command.IsChange == false ? null : command.Describe() };
     }
 
     private static MissingCapability? NeedsRemote(Plugin plugin, JsonElement parameters)
@@ -51,7 +51,7 @@ internal sealed class ChangeCalls(
         var (module, method) = (Text(parameters, "module"), Text(parameters, "method"));
         return plugin.Capabilities.AllowsRemote(module, method)
             ? null
-            : new($"call {module}.{method}", $"\"remote\": [\"{module}.{method}\"]") { Action = ActionText.OfRemoteCall(module, method) };
+            : new($"call {module}.{method}", new("remote", $"{module}.{method}")) { Action = ActionText.OfRemoteCall(module, method) };
     }
 
     private async Task<RpcReply> QueueCommandAsync(

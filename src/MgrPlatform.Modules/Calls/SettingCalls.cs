@@ -36,7 +36,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         var module = Text(parameters, "module");
         return module == plugin.Name || plugin.Capabilities.AllowsOptionsOf(module)
             ? null
-            : new($"{verb} options of module '{module}'", $"\"options\": [\"{module}\"]");
+            : new($"{verb} options of module '{module}'", new CapabilityEntry("options", module));
     }
 
     private static MissingCapability? NeedsOptionsToRead(Plugin plugin, JsonElement parameters) =>
@@ -59,7 +59,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
 
         var what = $"write the key '{key}'";
         var pattern = StorePrefixes.ExplainPatternFor(plugin.Capabilities, named);
-        return new(what, $"\"store\": [\"{StorePrefixes.Suggest(named)}\"]")
+        return new(what, new CapabilityEntry("store", StorePrefixes.Suggest(named)))
         {
             Problem = pattern is null ? null : $"module '{plugin.Name}' may not {what}: in \"store\" of its plugin.json, {pattern}",
         };

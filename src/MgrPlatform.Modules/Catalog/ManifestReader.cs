@@ -142,6 +142,10 @@ public static partial class ManifestReader
                     : PluginRequirements.None,
                 Sandbox = root.TryGetProperty("sandbox", out var sandbox) ? new SandboxReader(_problems).Read(sandbox) : null,
                 Pages = root.TryGetProperty("pages", out var pages) ? new PagesReader(_problems).Read(pages) : [],
+                CapabilityFields = root.TryGetProperty("capabilities", out var granted) && granted.ValueKind == JsonValueKind.Object
+                    ? [.. granted.EnumerateObject().Select(static field => field.Name)]
+                    : [],
+                RepeatedKeys = [.. RepeatedKeys.Find(root)],
             };
             manifest = CephCompatibility.Apply(root, manifest, _problems);
             if (manifest.Sandbox is not null && SandboxReader.FindConflict(manifest, manifest.Sandbox) is { } conflict)

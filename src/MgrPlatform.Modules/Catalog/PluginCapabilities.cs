@@ -61,5 +61,20 @@ public sealed record PluginCapabilities
 
     public bool AllowsOptionsOf(string module) => Names(Options, module);
 
+    public bool Allows(CapabilityEntry entry) => entry switch
+    {
+        ("documents", { } name) => AllowsDocument(name),
+        ("commands", { } prefix) => AllowsCommand(prefix),
+        ("store", { } key) => AllowsStoreKey(key),
+        ("remote", { } name) => name.Split('.', 2) is [var module, var method] && AllowsRemote(module, method),
+        ("options", { } module) => AllowsOptionsOf(module),
+        ("health", null) => Health,
+        ("progress", null) => Progress,
+        ("cluster_log", null) => ClusterLog,
+        ("rados", null) => Rados,
+        ("call_routes", null) => CallRoutes,
+        _ => false,
+    };
+
     private static bool Names(ImmutableArray<string> names, string name) => names.Contains(Everything) || names.Contains(name);
 }

@@ -62,4 +62,10 @@ public sealed record PluginManifest(
     public PluginSandbox? Sandbox { get; init; }
 
     public ImmutableArray<PluginPage> Pages { get; init; } = [];
+
+    /// <summary>The fields that <c>capabilities</c> has, including those that allow nothing.</summary>
+    public ImmutableArray<string> CapabilityFields { get; init; } = [];
+
+    /// <summary>The paths of the keys that the file has more than once.</summary>
+    public ImmutableArray<string> RepeatedKeys { get; init; } = [];
 }

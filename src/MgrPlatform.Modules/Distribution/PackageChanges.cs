@@ -9,6 +9,7 @@ using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
 using Microsoft.Extensions.Logging;
@@ -20,7 +21,7 @@ namespace MgrPlatform.Modules.Distribution;
 internal sealed partial class PackageChanges(
     HostEnvironment env, ModuleDirectory modules, ModuleRegistry plugins, ModuleCommandTable commands, AgentFactory agents,
     ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, ChangePlanner planner, ModuleArrival arrival,
-    PackageOptions options, VersionWatch versions, PackageLocks locks)
+    PackageOptions options, VersionWatch versions, PackageLocks locks, RouteLocator routes)
 {
     private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(30);
 
@@ -283,7 +284,7 @@ internal sealed partial class PackageChanges(
         {
             Summary = outcome.Summary + state,
             Warnings = [.. outcome.Warnings, .. versions.FindStandbyProblems(module)],
-            Note = PackageOutcome.Lines(outcome.Note, migration, sourceNote),
+            Note = PackageOutcome.Lines(outcome.Note, migration, sourceNote, routes.NoteOn(module)),
             Failure = isCaller ? null : FindUnfinished(plugin),
         };
     }

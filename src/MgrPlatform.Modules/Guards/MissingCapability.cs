@@ -1,9 +1,11 @@
+using MgrPlatform.Modules.Catalog;
+
 namespace MgrPlatform.Modules.Guards;
 
 /// <summary>Why a module's manifest does not allow a call.</summary>
 /// <param name="What">Completes the sentence "The module may not …".</param>
-/// <param name="Entry">The member of <c>capabilities</c> that would allow it.</param>
-internal sealed record MissingCapability(string What, string Entry)
+/// <param name="Entry">The capability that would allow it. If there is none, <see cref="Problem"/> is set.</param>
+internal sealed record MissingCapability(string What, CapabilityEntry? Entry)
 {
     /// <summary>Replaces the advice to add <see cref="Entry"/>, where that would not help.</summary>
     public string? Problem { get; init; }

@@ -26,7 +26,7 @@ internal static class Needs
 
     public static CallCapability KeepPorts { get; } = static (plugin, _) => plugin.Manifest is { KeepsPorts: true }
         ? null
-        : new("listen on a kept port", "") { Problem = "'listen' needs \"keep_ports\": true in the module's plugin.json" };
+        : new("listen on a kept port", Entry: null) { Problem = "'listen' needs \"keep_ports\": true in the module's plugin.json" };
 
     public static CallCapability Document(string name) => (plugin, _) => FindMissingDocument(plugin, name);
 
@@ -38,12 +38,12 @@ internal static class Needs
         }
 
         var entry = name.Split(' ', 2) is [("pg_stats" or "daemon_options") and var kind, _] ? kind : name;
-        return new($"read '{name}'", $"\"documents\": [\"{entry}\"]")
+        return new($"read '{name}'", new CapabilityEntry("documents", entry))
         {
             Problem = DocumentNames.Suggest(name) is { } meant ? $"there is no document '{name}'; did you mean '{meant}'?" : null,
         };
     }
 
     private static CallCapability Flag(Func<PluginCapabilities, bool> isGranted, string member, string what) =>
-        (plugin, _) => isGranted(plugin.Capabilities) ? null : new(what, $"\"{member}\": true");
+        (plugin, _) => isGranted(plugin.Capabilities) ? null : new(what, new CapabilityEntry(member));
 }

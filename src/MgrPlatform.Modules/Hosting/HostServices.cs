@@ -134,6 +134,7 @@ public static class HostServices
 
     private static IServiceCollection AddMetricsAndRoutes(this IServiceCollection services) => services
         .AddFeature(static s => new ModuleMetrics(s.Get<ModuleDirectory>()))
+        .AddScoped(static s => new RouteLocator(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>()))
         .AddFeature(static s => new RouteCalls(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<ActionGate>()));
 
@@ -148,7 +149,8 @@ public static class HostServices
         .AddScoped(static s => new PackageChanges(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<ModuleCommandTable>(),
             s.Get<AgentFactory>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
-            s.Get<ChangePlanner>(), s.Get<ModuleArrival>(), s.Get<PackageOptions>(), s.Get<VersionWatch>(), s.Get<PackageLocks>()))
+            s.Get<ChangePlanner>(), s.Get<ModuleArrival>(), s.Get<PackageOptions>(), s.Get<VersionWatch>(), s.Get<PackageLocks>(),
+            s.Get<RouteLocator>()))
         .AddScoped(static _ => new PackageLocks())
         .AddScoped(static s => new ChangePlanner(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PendingChanges>()))
@@ -195,7 +197,7 @@ public static class HostServices
     private static IServiceCollection AddAdministration(this IServiceCollection services) => services
         .AddFeature(static s => new ModuleCommands(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(),
-            s.Get<ModuleCommandTable>(), s.Get<SandboxPlanner>(), s.Get<ModuleModes>(), s.Get<InstalledPackages>()))
+            s.Get<ModuleCommandTable>(), s.Get<SandboxPlanner>(), s.Get<ModuleModes>(), s.Get<InstalledPackages>(), s.Get<RouteLocator>()))
         .AddFeature(static s => new CommandExplainer(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>()))
         .AddFeature(static s => new AttachCommands(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddFeature(static s => new ProfileCommand(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ContainerMemory>()))

@@ -75,6 +75,9 @@ public sealed partial class ModuleHost
         }
     }
 
+    /// <inheritdoc cref="Processes.ModuleAccount.ListMissing"/>
+    public Catalog.CapabilityEntry[] ListDenied(string module) => FindAgent(module)?.Account.ListMissing() ?? [];
+
     /// <summary>Whether the module runs, and the kernel keeps it from opening any network socket.</summary>
     public bool IsOffline(string module) => FindAgent(module)?.Current?.Runner.Confinement
         is { Kernel.HasSeccomp: true, Sandbox: { Connect.IsEmpty: true, Listen.IsEmpty: true } };

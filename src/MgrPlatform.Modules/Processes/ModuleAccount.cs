@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Processes;
 
@@ -7,8 +8,11 @@ public sealed class ModuleAccount
 {
     // A loop that shares an interpreter lock is seen asleep now and then.
     private const int QuietLooks = 1;
+    private const int MaxMissing = 100;
+    private const int MaxItemLength = 512;
 
     private readonly Lock _lock = new();
+    private readonly List<CapabilityEntry> _missing = [];
     private long _calls;
     private long _failures;
     private long _denied;
@@ -116,6 +120,35 @@ public sealed class ModuleAccount
     {
         Interlocked.Increment(ref _denied);
         Volatile.Write(ref _lastDenial, ModuleText.OneLine(what));
+    }
+
+    /// <summary>Remembers the capability that a denied call lacked, for an author who wants to add it to the manifest.</summary>
+    public void RecordMissing(CapabilityEntry entry)
+    {
+        // A name can come from the module's data. It must not become a wildcard, or carry a secret into the manifest.
+        if (entry.Item is { } item && (item.Length is 0 or > MaxItemLength || item.Contains('*') || Mask(item) != item))
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            _missing.Remove(entry);
+            _missing.Add(entry);
+            if (_missing.Count > MaxMissing)
+            {
+                _missing.RemoveAt(0);
+            }
+        }
+    }
+
+    /// <summary>The latest entries of <see cref="RecordMissing"/>. The manifest may have got some of them since.</summary>
+    public CapabilityEntry[] ListMissing()
+    {
+        lock (_lock)
+        {
+            return [.. _missing];
+        }
     }
 
     public void SetLastError(string error, DateTimeOffset time)

@@ -22,6 +22,7 @@ internal sealed class RunReports(IModuleBackend backend)
     private readonly Dictionary<string, int> _checks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IReadOnlyDictionary<string, HealthAdvice>> _advice = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Module, int Run)> _uris = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string?> _addresses = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ProgressOwner> _progress = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string?> _healthExcess = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (int Events, int Bytes)> _progressTotals = new(StringComparer.Ordinal);
@@ -84,7 +85,17 @@ internal sealed class RunReports(IModuleBackend backend)
             }
 
             _uris[name] = (module, run);
+            _addresses[name] = uri;
             backend.SetServiceUri(name, uri);
+        }
+    }
+
+    /// <summary>The URI that a module has announced under its own name, or null.</summary>
+    public string? FindUri(string module)
+    {
+        lock (_lock)
+        {
+            return _uris.GetValueOrDefault(module).Module == module ? _addresses[module] : null;
         }
     }
 
@@ -155,6 +166,7 @@ internal sealed class RunReports(IModuleBackend backend)
             foreach (var (name, _) in _uris.Where(entry => entry.Value == (module, run)).ToList())
             {
                 _uris.Remove(name);
+                _addresses.Remove(name);
                 backend.SetServiceUri(name, null);
             }
         }

@@ -9,7 +9,7 @@ public sealed class CompletionCommandTests
     [Theory]
     [InlineData("", "ceph checkup completion dev diagnose guard help mgr module mon preview rebalance run sidecar snapshot")]
     [InlineData("mod", "module")]
-    [InlineData("module ", "apply check dev index new pack sdk show sign test-cluster")]
+    [InlineData("module ", "allow apply check dev index new pack sdk show sign test-cluster")]
     [InlineData("module new x --lang ", "csharp dotnet javascript python typescript")]
     [InlineData("completion ", "bash fish zsh")]
     [InlineData("module new x --d", "--dir")]

@@ -60,6 +60,8 @@ public sealed partial class ModuleHosts : IAsyncLifetime
         return modules.AsArray().FirstOrDefault(row => $"{row!["name"]}" == module);
     }
 
+    public Task<string> GetAsync(string url) => _http.GetStringAsync(new Uri(url), Token);
+
     public Task ExpectPrintedAsync(string host, string text) => _hosts[host].Process.ExpectLineAsync(text, Token);
 
     [GeneratedRegex(@"https://[^/]+/")]
