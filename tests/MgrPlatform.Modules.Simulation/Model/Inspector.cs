@@ -13,8 +13,8 @@ internal sealed class Inspector(World world, string module)
 
     private static readonly TimeSpan CalmPause = TimeSpan.FromSeconds(2);
 
-    /// <summary>Longer than the delay before the host retries a change that has failed.</summary>
-    private static readonly TimeSpan DisturbedPause = TimeSpan.FromSeconds(12);
+    /// <summary>Longer than the delay before the host retries a failed change, plus the idle interval of its loop.</summary>
+    private static readonly TimeSpan DisturbedPause = TimeSpan.FromSeconds(20);
 
     private OperatorModel Model => world.Models[module];
 

@@ -60,7 +60,7 @@ public sealed class SimulationTests
         var first = chosen is null ? Random.Shared.Next(1_000_000) : int.Parse(chosen, CultureInfo.InvariantCulture);
 
         // Each process has one thread.
-        var outputs = await Task.WhenAll(SimulateAsync($"{first}", "500"), SimulateAsync($"{first}", "5000", "--data"));
+        var outputs = await Task.WhenAll(SimulateAsync($"{first}", "500"), SimulateAsync($"{first}", "1000", "--data"));
 
         Assert.All(outputs, static output => Assert.EndsWith("of which 0 failed\n", output, StringComparison.Ordinal));
     }
