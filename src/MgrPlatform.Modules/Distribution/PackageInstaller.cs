@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Basics;
@@ -378,7 +377,7 @@ internal sealed class PackageInstaller(
 
     private PendingWatch? NewWatch(PackageOrder order, string module, Installation? old) =>
         old is not null && order.WatchSeconds > 0 && env.Backend.EnabledModules.Contains(module)
-            ? new PendingWatch(RandomNumberGenerator.GetHexString(16, lowercase: true), order.WatchSeconds, old.Previous, old.RolledBack)
+            ? new PendingWatch(watch.NewId(module), order.WatchSeconds, old.Previous, old.RolledBack)
             {
                 FailingSchedules = string.Join(' ', watch.FindFailingWork(module)),
                 OlderOptions = old.PreviousOptions,

@@ -116,15 +116,18 @@ internal sealed class StoreTransfer(
             throw Refuse(Errno.Invalid, $"the file has the data of '{other}'; to import it into '{module}', change its field \"module\"");
         }
 
-        if (modules.Find(module)?.Plugin is { Problem: null } plugin && StoreVersionRecord.VersionOf(plugin) is var version
-            && version < data.StoreVersion)
+        // A manager that is still fetching the installed package has the previous one, or none.
+        var installed = (await store.ReadAsync(cancellationToken)).Find(module);
+        var version = installed?.Current.StoreVersion
+            ?? (modules.Find(module)?.Plugin is { Problem: null } plugin ? StoreVersionRecord.VersionOf(plugin) : null);
+        if (version < data.StoreVersion)
         {
             throw Refuse(
                 Errno.PermissionDenied,
                 $"the data has version {data.StoreVersion}, but {module} has store_version {version}; use a later version of the module");
         }
 
-        if ((await store.ReadAsync(cancellationToken)).Find(module)?.Watch is not null)
+        if (installed?.Watch is not null)
         {
             throw Refuse(Errno.Busy, $"an upgrade of {module} is still being watched; try again later");
         }

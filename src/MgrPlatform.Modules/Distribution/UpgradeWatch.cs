@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Dispatch;
@@ -30,6 +32,7 @@ internal sealed partial class UpgradeWatch(
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Entry> _entries = []; // By the watch's ID.
+    private readonly ConcurrentDictionary<string, string> _ownIds = []; // By module, the last watch that a command here has begun.
 
     public void Register(FeatureRegistry registry)
     {
@@ -78,12 +81,16 @@ internal sealed partial class UpgradeWatch(
         }
     }
 
-    /// <summary>The version of an upgrade whose result no client has got yet, although it may be undone already.</summary>
+    public string NewId(string module) => _ownIds[module] = RandomNumberGenerator.GetHexString(16, lowercase: true);
+
+    /// <summary>The version of an upgrade whose client may still wait for the result, although it may be undone already.</summary>
     public string? FindVersion(string module)
     {
         lock (_lock)
         {
-            return _entries.Values.FirstOrDefault(each => each.Module == module && !each.Verdict.IsCompleted)?.Version;
+            // A command on this manager that has not joined its watch has failed. The client of an earlier manager may yet resend.
+            bool IsAwaited(Entry entry) => entry.HasClient || entry.Watch.Id != _ownIds.GetValueOrDefault(module);
+            return _entries.Values.FirstOrDefault(each => each.Module == module && !each.Verdict.IsCompleted && IsAwaited(each))?.Version;
         }
     }
 

@@ -13,6 +13,7 @@ internal static class HostScripts
         ("a manager that lacks the package runs the previous one with its own options", PreviousPackageAsync),
         ("a previous package that has never run may migrate up to the installed store_version", UnusedPreviousPackageAsync),
         ("a previous package does not migrate beyond the installed store_version", NewerPreviousPackageAsync),
+        ("an import is judged by the installed package, and not by the previous one", ImportOnPreviousPackageAsync),
         ("a warm run of a package that the cluster has dropped does not start", DroppedPackageAsync),
         ("a run that waits for its predecessor does not start after its rollback", RollbackBeforeStartAsync),
         ("a run that stores its deferred writes does not start after its rollback", RollbackDuringDeferredWritesAsync),
@@ -55,6 +56,20 @@ internal static class HostScripts
         await s.SucceedAsync(new Order.Upgrade(third) { RestoresData = true });
         s.FailOver(isFinal: true);
         await s.WaitAsync(60);
+        disk.Unfetchable.Clear();
+        await s.SettleAsync(third);
+    }
+
+    private static async Task ImportOnPreviousPackageAsync(Script s)
+    {
+        var (first, second, third) = (s.Version(), s.Version(storeVersion: 2), s.Version());
+        var disk = s.Standby.Disk;
+        disk.Unfetchable.Add(third.Version);
+        await s.InstallAsync(first, second);
+        await s.SucceedAsync(new Order.Upgrade(third) { RestoresData = true });
+        s.FailOver(isFinal: true);
+        await s.WaitAsync(10);
+        await s.FailAsync(s.Import(storeVersion: 2), Errno.PermissionDenied);
         disk.Unfetchable.Clear();
         await s.SettleAsync(third);
     }

@@ -130,7 +130,7 @@ public sealed class ReplacedDataTests
         var keys = KeySnapshot.Of(new Dictionary<string, string>
         {
             ["mgr/.store-copies/m"] = $$"""{"format":1,"copies":[{{Copy}}],"imports":["4100.1-00"]}""",
-            ["mgr/.changes/m/7-a"] = """{"format":1,"id":"7-a","is_undo":true,"needed_no_copy":true,"request":"4100.2-00"}""",
+            ["mgr/.changes/m/7-a"] = """{"format":1,"id":"7-a","is_purge":true,"is_undo":true,"needed_no_copy":true,"request":"4100.2-00"}""",
             ["mgr/.packages/modules/m"] = $$"""
                 {"format":1,"current":{"version":"2","sha256":"{{new string('a', 64)}}","upload":"1-a","pieces":1,"store_version":2},
                  "options":{"days":"7"},"rolled_back_from":"3"}
@@ -138,7 +138,7 @@ public sealed class ReplacedDataTests
         });
 
         Assert.True(StoreCopyRecord.Of(keys, "m") is { Copies: [{ WasRestored: true, IsLeftover: true }], Imports: ["4100.1-00"] });
-        Assert.True(PendingChange.Find(keys, "m") is { IsUndo: true, NeededNoCopy: true, Request: "4100.2-00" });
+        Assert.True(PendingChange.Find(keys, "m") is { IsPurge: true, IsUndo: true, NeededNoCopy: true, Request: "4100.2-00" });
         var record = Modules.Packages.PackageRecords.Installations.Find(keys, "m").Value!;
         Assert.Equal((2, "7", "3"), (record.Current.StoreVersion, record.Options!["days"], record.RolledBackFrom));
     }
