@@ -136,8 +136,23 @@ public sealed class ModuleKeyTests
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(blue, $"{Root}/all"));
     }
 
+    [Fact]
+    public async Task The_advice_for_an_expired_key_does_not_lead_to_a_full_key()
+    {
+        await using var rest = await StartAsync();
+        var red = rest.ClientWith(await CreateAsync(rest, "red", new() { ["expires"] = "1s", ["path_prefix"] = "/teams/red" }));
+        _time.Advance(TimeSpan.FromSeconds(1));
+
+        using var refused = await red.GetAsync(new Uri($"{Root}/teams/red", UriKind.Relative), Token);
+        var exists = await rest.Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = "red" });
+
+        Assert.Matches("auth_key_create NAME --module quotas\"", await refused.Content.ReadAsStringAsync(Token));
+        Assert.Matches("'ceph auth_key_create red --module quotas --path-prefix /teams/red', and a new --expires$", exists.Status);
+    }
+
     [Theory]
     [InlineData("""{"module": ""}""")]
+    [InlineData("""{"module": "quotas", "path_prefix": "/api/v2/module/quotas/routes/teams"}""")]
     [InlineData("""{"module": "a/b"}""")]
     [InlineData("""{"read_only": true, "module": "true"}""")]
     [InlineData("""{"path_prefix": "/a"}""")]

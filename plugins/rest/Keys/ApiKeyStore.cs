@@ -63,10 +63,16 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
 
         if (Exists(name))
         {
+            // Without the old key's flags, its replacement would be a full key.
+            var prefix = PrefixOf(name);
+            var old = Read(prefix, store.Get(prefix + name))?.Scope;
+            var flags = old?.ToFlags() ?? (prefix == ReadOnlyPrefix ? " --read-only" : "");
+            var expiry = old?.Expires is null ? "" : ", and a new --expires";
             throw new CommandException(
                 ErrorCode.Exists,
                 $"key '{name}' already exists and cannot be shown again; "
-                    + $"to replace it, run 'ceph auth_key_delete {name}' and create it again");
+                    + $"to replace it, run 'ceph auth_key_delete {name}' and create it again"
+                    + (flags is "" ? "" : $" with 'ceph auth_key_create {name}{flags}'{expiry}"));
         }
 
         if (Names().Count() >= MaxKeys)

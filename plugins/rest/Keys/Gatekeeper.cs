@@ -15,8 +15,6 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
     /// <inheritdoc cref="ModuleFeatures.PublicCli"/>
     public string Cli { get; init; } = "ceph";
 
-    private string KeyAdvice => $"To create a key, run: {Cli} auth_key_create NAME";
-
     public static ProblemException Unauthorized(HttpContext context, string advice)
     {
         // No Basic challenge: a browser would show its own login dialog in front of the console.
@@ -94,6 +92,10 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
             $"host name '{host}' is not allowed while authentication is disabled; add it to the option mgr/rest/allowed_hosts");
     }
 
+    /// <summary>The user of a module's API must not be advised to get a full key.</summary>
+    private string KeyAdvice(HttpContext context) => $"To create a key, run: {Cli} auth_key_create NAME"
+        + (KeyScope.FindModule(RouteProxy.TargetOf(context)) is { } module ? $" --module {module}" : "");
+
     private Caller Identify(HttpContext context)
     {
         var (name, key) = Credentials(context.Request);
@@ -101,7 +103,7 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         // A request without any key is a mistake, not a guess.
         if (name.Length == 0 || name.Length + key.Length > MaxCredentialLength)
         {
-            throw Unauthorized(context, KeyAdvice);
+            throw Unauthorized(context, KeyAdvice(context));
         }
 
         var mark = keys.Mark(name, key);
@@ -113,7 +115,7 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
         if (failures.HasFailed(address, mark))
         {
-            throw Unauthorized(context, KeyAdvice);
+            throw Unauthorized(context, KeyAdvice(context));
         }
 
         if (failures.Wait(address, name) is { } wait)
@@ -129,6 +131,6 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         }
 
         failures.Failed(address, name, mark);
-        throw Unauthorized(context, KeyAdvice);
+        throw Unauthorized(context, KeyAdvice(context));
     }
 }

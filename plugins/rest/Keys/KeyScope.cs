@@ -42,8 +42,24 @@ internal sealed partial record KeyScope(string Module, string PathPrefix, bool I
             throw Invalid($"invalid path prefix '{pathPrefix}'; write it like /teams/red, with letters, digits and ._~@- in each segment");
         }
 
+        if (pathPrefix is not null && FindModule(pathPrefix) is not null)
+        {
+            throw Invalid($"invalid path prefix '{pathPrefix}'; omit {RouteProxy.RootOf(module)}, and write it like /teams/red");
+        }
+
         return new KeyScope(module, pathPrefix?.TrimEnd('/') ?? "", isReadOnly, expires is null ? null : now + ParseDuration(expires));
     }
+
+    /// <summary>The module whose routes or OpenAPI document this path names; null for any other path.</summary>
+    public static string? FindModule(string path) =>
+        path.Split('/') is [_, _, _, _, var module, ..] && ModulePattern().IsMatch(module)
+        && (path == RouteProxy.DocumentOf(module) || $"{path}/".StartsWith($"{RouteProxy.RootOf(module)}/", StringComparison.Ordinal))
+            ? module
+            : null;
+
+    /// <summary>The flags of <c>auth_key_create</c> for a key with the same rights.</summary>
+    public string ToFlags() =>
+        $" --module {Module}{(PathPrefix is "" ? "" : $" --path-prefix {PathPrefix}")}{(IsReadOnly ? " --read-only" : "")}";
 
     /// <exception cref="FormatException">The record has a later format, which may have restrictions that this version lacks.</exception>
     public static KeyScope Read(JsonElement record)
