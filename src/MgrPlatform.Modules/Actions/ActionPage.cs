@@ -13,7 +13,7 @@ internal sealed record ActionPage(int Format, ModuleAction[] Actions)
     /// <summary>Named <c>MODULE/SLOT</c>.</summary>
     public static readonly RecordSet<ActionPage> Records = new("mgr/.actions/", CurrentFormat, ActionJson.Default.ActionPage)
     {
-        Fallback = "The action log omits these entries; remove the key with 'ceph config-key rm'",
+        Fallback = "The action log omits these entries; remove the key with 'ceph config-key rm {key}'",
         IsPurged = true,
     };
 }

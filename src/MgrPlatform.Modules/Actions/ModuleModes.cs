@@ -22,7 +22,7 @@ internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients,
     public static readonly RecordSet<string> Records = new(Prefix, static text => new(text), static mode => mode)
     {
         IsValid = static (_, mode) => mode == Observe,
-        Fallback = "The module is in observe mode; set its mode with 'ceph module mode'",
+        Fallback = "The module is in observe mode; set its mode with 'ceph module mode {module} observe', or with act",
         IsPurged = true,
     };
 
@@ -30,7 +30,7 @@ internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients,
     public static readonly RecordSet<string> Acting = new("mgr/.acting/", static text => new(text), static mode => mode)
     {
         IsValid = static (_, mode) => mode == Act,
-        Fallback = Records.Fallback,
+        Fallback = "In a sidecar without --act, the module is in observe mode; remove the key with 'ceph config-key rm {key}'",
         IsPurged = true,
     };
 

@@ -12,7 +12,7 @@ internal sealed record DiskRecord(int Format, string? Problem = null, DateTimeOf
 
     public static readonly RecordSet<DiskRecord> Records = new("mgr/.disks/", CurrentFormat, DiskJson.Default.DiskRecord)
     {
-        Fallback = "No manager yields to that one; remove the key with 'ceph config-key rm'",
+        Fallback = "No manager yields to that one; remove the key with 'ceph config-key rm {key}'",
     };
 }
 

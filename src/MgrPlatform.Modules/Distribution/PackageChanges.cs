@@ -33,6 +33,13 @@ internal sealed partial class PackageChanges(
     }
 
     /// <param name="sha256">A package in the cache.</param>
+    public bool IsSigned(string sha256)
+    {
+        using var package = PackageReader.Open(cache.ArchiveOf(sha256));
+        return !package.Signature.IsEmpty;
+    }
+
+    /// <param name="sha256">A package in the cache.</param>
     public Plugin PluginOf(string module, string sha256) => PluginCatalog.Read(cache.FolderOf(sha256, module));
 
     /// <summary>The package with the level that it was installed with.</summary>

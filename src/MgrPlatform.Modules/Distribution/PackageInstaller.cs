@@ -27,7 +27,7 @@ internal sealed class PackageInstaller(
     private readonly Gate _unpacks = new(4, SlotTimeout, "too many packages are being unpacked; try again later");
 
     public static CommandException NotInstalled(string module) =>
-        new(Errno.NotFound, $"no package '{module}' is installed; install it with 'ceph module install'");
+        new(Errno.NotFound, $"no package '{module}' is installed; install it with 'ceph module install -i FILE'");
 
     public async Task<PackageOutcome> InstallAsync(PackageOrder order, ClientWatch client, CancellationToken cancellationToken)
     {
@@ -157,7 +157,7 @@ internal sealed class PackageInstaller(
             throw new CommandException(
                 Errno.Invalid,
                 $"the package has version {contents.Version}, not {ModuleText.Printable(version)}; "
-                    + "if it comes from an index, recreate the index with 'mgrp module index'");
+                    + "if it comes from an index, recreate the index with 'mgrp module index FOLDER'");
         }
     }
 

@@ -50,8 +50,9 @@ internal sealed class PackageRollback(
             }
             catch (CommandException error) when (error.Errno == Errno.PermissionDenied && records.RequiresSignature)
             {
-                var remedy = "To allow unsigned packages, run 'ceph module trust require off'";
-                throw new CommandException(error.Errno, $"cannot roll back to {module} {previous.Version}: {error.Message}. {remedy}");
+                // A signature that no trusted key verifies is refused even if signatures are not required.
+                var remedy = changes.IsSigned(previous.Sha256) ? "" : ". To allow unsigned packages, run 'ceph module trust require off'";
+                throw new CommandException(error.Errno, $"cannot roll back to {module} {previous.Version}: {error.Message}{remedy}");
             }
 
             var review = reviewer.Review(records, module, previous.Sha256, old.Current);

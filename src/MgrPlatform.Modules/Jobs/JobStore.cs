@@ -12,7 +12,7 @@ internal sealed class JobStore(IClusterStore store, string module)
     public static readonly RecordSet<JobRecord> Records = new(Prefix, JobRecord.CurrentFormat, JobJson.Default.JobRecord)
     {
         IsValid = static (name, job) => job.IsValid() && IdOf(name[(name.IndexOf('/', StringComparison.Ordinal) + 1)..]) == job.Id,
-        Fallback = "The job does not run; to give it up, remove the key with 'ceph config-key rm'",
+        Fallback = "The job does not run; to give it up, remove the key with 'ceph config-key rm {key}'",
         IsPurged = true,
     };
 

@@ -35,7 +35,8 @@ public sealed record PackageIndex(int Format, IReadOnlyList<IndexEntry> Modules)
             && entry.File.EndsWith(PackageContents.Extension, StringComparison.Ordinal) && entry.File.IndexOfAny(['/', '\0']) < 0)
             ? index
             : throw new CommandException(
-                Errno.Invalid, "the index has an entry with an invalid module name or file name; recreate it with 'mgrp module index'");
+                Errno.Invalid,
+                "the index has an entry with an invalid module name or file name; recreate it with 'mgrp module index FOLDER'");
     }
 
     /// <summary>Without a version the newest release; a pre-release only when there is nothing else.</summary>

@@ -99,7 +99,7 @@ public sealed class PackageReader : IDisposable
     public void Dispose() => _tar.Dispose();
 
     private static CommandException Damaged(string how) =>
-        new(Errno.Invalid, $"not a valid package: {how}; create it with 'mgrp module pack'");
+        new(Errno.Invalid, $"not a valid package: {how}; create it with 'mgrp module pack FOLDER'");
 
     // One by one: parents that .NET makes on the way get the umask's mode, with which the host may refuse them.
     private static void CreateFolder(string path)

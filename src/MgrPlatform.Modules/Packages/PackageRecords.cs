@@ -24,13 +24,13 @@ internal sealed class PackageRecords(KeySnapshot keys)
             // Both become paths.
             IsValid = static (module, record) =>
                 PackageContents.IsName(module) && record.Packages.All(static package => PackageContents.IsChecksum(package.Sha256)),
-            Fallback = "A running module keeps its code; run 'ceph module remove' and install the package again",
+            Fallback = "A running module keeps its code; run 'ceph module remove {module}' and install the package again",
         };
 
     public static readonly RecordSet<VersionReport> Reports =
         new(ManagerPrefix, VersionReport.CurrentFormat, PackageJson.Default.VersionReport)
         {
-            Fallback = "The module versions of that manager are unknown; remove the key with 'ceph config-key rm'",
+            Fallback = "The module versions of that manager are unknown; remove the key with 'ceph config-key rm {key}'",
         };
 
     public IEnumerable<string> Modules => Installations.Names(keys);
@@ -66,7 +66,8 @@ internal sealed class PackageRecords(KeySnapshot keys)
         {
             return RequiresSignature
                 ? throw new CommandException(
-                    Errno.PermissionDenied, "this cluster accepts signed packages only; sign the package with 'mgrp module sign'")
+                    Errno.PermissionDenied,
+                    "this cluster accepts signed packages only; sign the package with 'mgrp module sign FILE --key KEY'")
                 : "";
         }
 
@@ -82,6 +83,7 @@ internal sealed class PackageRecords(KeySnapshot keys)
 
         throw new CommandException(
             Errno.PermissionDenied,
-            "the package was changed after it was signed, or its key is not trusted; see 'ceph module trust ls' and 'trust add'");
+            "the package was changed after it was signed, or its key is not trusted; see 'ceph module trust ls'. "
+                + "If you trust the signer, add the public key with 'ceph module trust add NAME -i FILE'");
     }
 }

@@ -16,7 +16,7 @@ internal sealed class ScheduleStore(IClusterStore backend, string module, string
     {
         Includes = static name => !IsPauseKey(Prefix + name),
         IsValid = static (_, record) => TermRecord.IsPlausible(record.Cursor),
-        Fallback = "The schedule counts from now; remove the key with 'ceph config-key rm'",
+        Fallback = "The schedule counts from now; remove the key with 'ceph config-key rm {key}'",
         IsPurged = true,
     };
 
@@ -25,7 +25,7 @@ internal sealed class ScheduleStore(IClusterStore backend, string module, string
     {
         Includes = static name => IsPauseKey(Prefix + name),
         IsValid = static (_, pause) => TermRecord.IsPlausible(pause.Since),
-        Fallback = "The schedule is paused; run 'ceph module schedule resume'",
+        Fallback = "The schedule is paused; run 'ceph module schedule resume {module} {item}'",
         IsPurged = true,
     };
 

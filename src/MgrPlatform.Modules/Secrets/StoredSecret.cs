@@ -11,7 +11,7 @@ internal sealed record StoredSecret(int Format, string Value, DateTimeOffset Cha
     /// <summary>Named <c>MODULE/OPTION</c>.</summary>
     public static readonly RecordSet<StoredSecret> Records = new(ModuleSecrets.Prefix, CurrentFormat, SecretJson.Default.StoredSecret)
     {
-        Fallback = "The secret counts as not set; set it with 'ceph module secret set'",
+        Fallback = "The secret counts as not set; set it with 'ceph module secret set {module} {item} -i FILE'",
         IsPurged = true,
     };
 

@@ -26,8 +26,7 @@ public static class HostCommands
         Begins(command, ModuleCommands) || (ModuleOfSetting(command) is { } module && hasModule(module));
 
     /// <summary>Whether it concerns the host's own health, services or stored keys.</summary>
-    public static bool IsAboutOwnState(string command) =>
-        command == "config-key rm" || OwnState.Any(start => Begins(command, start)); // A message may name the key separately.
+    public static bool IsAboutOwnState(string command) => OwnState.Any(start => Begins(command, start));
 
     /// <summary>Both rules as a list, for a client that composes commands about this module.</summary>
     internal static IEnumerable<string> BeginningsFor(string module) =>

@@ -32,7 +32,7 @@ internal sealed class RecordCheck(IEnumerable<RecordSet> sets)
                 var isKnownGood = _checked.GetValueOrDefault(key) == keys[key] && !_problems.ContainsKey(key);
                 if (!isKnownGood && set.FindProblem(keys, name) is { } problem)
                 {
-                    problems[key] = ModuleText.OneLine($"Unreadable record: {problem}. {set.Fallback}");
+                    problems[key] = ModuleText.OneLine($"Unreadable record: {problem}. {set.FallbackOf(name)}");
                 }
             }
         }

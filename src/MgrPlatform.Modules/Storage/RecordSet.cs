@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Modules.Storage;
 
@@ -18,6 +19,7 @@ internal abstract class RecordSet(string prefix)
     public string Prefix => prefix;
 
     /// <summary>What the host does when a record cannot be read, and the remedy. The health check shows it.</summary>
+    /// <remarks>It may contain <c>{key}</c>, and <c>{module}</c> and <c>{item}</c> for the first two parts of the name.</remarks>
     public required string Fallback { get; init; }
 
     /// <summary>Which names are of this kind, if another kind has the same prefix.</summary>
@@ -32,6 +34,16 @@ internal abstract class RecordSet(string prefix)
         .Where(static rest => rest.Key is "" or ['/', ..])
         .Select(rest => module + rest.Key)
         .Where(Includes);
+
+    /// <summary>The <see cref="Fallback"/> of one record, with a command that can be pasted.</summary>
+    public string FallbackOf(string name)
+    {
+        var parts = name.Split('/');
+        return Fallback
+            .Replace("{key}", ShellWords.Quote(prefix + name), StringComparison.Ordinal)
+            .Replace("{module}", ShellWords.Quote(parts[0]), StringComparison.Ordinal)
+            .Replace("{item}", ShellWords.Quote(parts.ElementAtOrDefault(1) ?? ""), StringComparison.Ordinal);
+    }
 
     public abstract string? FindProblem(KeySnapshot keys, string name);
 

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Cli.Tests.Manual;
@@ -8,7 +10,7 @@ namespace MgrPlatform.Cli.Tests.Conditions;
 
 /// <summary>
 /// Provokes a message, runs the command that it suggests, and checks that the problem is gone. <see cref="ModuleConditionTests"/> does
-/// that for a module that does not run.
+/// that for a module that does not run. <c>tests/remedies.md</c> lists all remedies and their tests.
 /// </summary>
 [Trait("tier", "slow")]
 [Collection(TestCollections.DevClusters)]
@@ -17,6 +19,8 @@ public sealed partial class RemedyTests(ModuleHosts hosts) : IClassFixture<Modul
     private const string Manager = ModuleHosts.Manager;
     private const string Install = "module install -i NAME-1.0.0.mgrp";
     private const string InstallNext = "module install -i NAME-2.0.0.mgrp";
+    private const string DamagedKey = "mgr/.actions/gone/0";
+    private const string RequireSandbox = "module trust require-sandbox on";
 
     private const string Code = """
         from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule, Option
@@ -46,7 +50,9 @@ public sealed partial class RemedyTests(ModuleHosts hosts) : IClassFixture<Modul
         {
             Fields = """ "requires": {"modules": ["webhook"]}, """,
         },
-        ["unconfined"] = new(["module trust require-sandbox on"], Install, Then: null, "is installed") { Fields = "" },
+        ["unconfined"] = new([RequireSandbox], Install, Then: null, "is installed") { Fields = "" },
+        ["sandbox_off"] = new([RequireSandbox, "config set mgr mgr/NAME/sandbox off --force"], Install, Then: null, "is installed"),
+        ["confine"] = new([Install, RequireSandbox], "module reload NAME", Then: null, "") { Fields = "" },
     };
 
     public static TheoryData<string, string> Cases =>
@@ -106,9 +112,7 @@ public sealed partial class RemedyTests(ModuleHosts hosts) : IClassFixture<Modul
         await PackAsync("caps", "1.0.0");
         await ShellAsync("ceph auth get-or-create client.side mon 'allow r' mgr 'allow r' -o side.keyring");
         string[] arguments = ["sidecar", "--dir", "side", "-c", $"{Manager}/ceph.conf", "--id", "side", "-k", "side.keyring", "--act"];
-        var start = MgrpProgram.StartInfo(Path.Combine(AppContext.BaseDirectory, "mgrp.dll"), arguments);
-        start.WorkingDirectory = hosts.Folder;
-        await using var sidecar = new RunningCommand(start);
+        await using var sidecar = StartMgrp(arguments);
         await sidecar.ExpectLineAsync("READY", Token);
         await hosts.MustAsync("side", "module install -i caps-1.0.0.mgrp");
 
@@ -121,12 +125,157 @@ public sealed partial class RemedyTests(ModuleHosts hosts) : IClassFixture<Modul
         await sidecar.StopAsync(Token);
     }
 
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task An_option_that_the_managers_own_section_overrides_is_set_after_the_suggested_removal()
+    {
+        const string Command = "module install -i own-1.0.0.mgrp --option color=blue";
+        await PackAsync("own", "1.0.0");
+        var stat = await ToolRun.RunMgrpAsync(hosts.Folder, "ceph", "--dir", Manager, "mgr", "stat");
+        await hosts.MustAsync(Manager, $"config set mgr.{JsonNode.Parse(stat.Output)!["active_name"]} mgr/own/color green --force");
+
+        await FollowAsync(await hosts.CephAsync(Manager, Command), file: "");
+
+        await hosts.MustAsync(Manager, Command);
+        await UntilAsync(Manager, "own show", "blue");
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_damaged_record_is_removed_from_the_monitors()
+    {
+        await hosts.MustAsync(Manager, $"config-key set {DamagedKey} damaged");
+
+        await FollowRecordRemedyAsync(Manager);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_damaged_record_is_removed_from_the_store_of_a_sidecar()
+    {
+        // A sidecar has no command that sets a key, so the test writes the key's file before the sidecar starts.
+        const string Entry = $"key/{DamagedKey}";
+        var store = Path.Combine(hosts.Folder, "damaged", "sidecar.store");
+        Directory.CreateDirectory(store, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        var file = Path.Combine(store, $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Entry)))}.entry");
+        await File.WriteAllTextAsync(file, $$"""{"key": "{{Entry}}", "value": "{{Convert.ToBase64String("damaged"u8)}}"}""", Token);
+        await using var sidecar = StartMgrp("sidecar", "--dir", "damaged", "-c", $"{Manager}/ceph.conf");
+        await sidecar.ExpectLineAsync("READY", Token);
+
+        await FollowRecordRemedyAsync("damaged");
+
+        Assert.False(File.Exists(file));
+        await sidecar.StopAsync(Token);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_directory_is_packed_signed_and_trusted_with_the_suggested_commands()
+    {
+        const string Package = "signed-1.0.0.mgrp";
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        await File.WriteAllTextAsync(Path.Combine(hosts.Folder, "private.pem"), key.ExportPkcs8PrivateKeyPem(), Token);
+        await File.WriteAllTextAsync(Path.Combine(hosts.Folder, "public.pem"), key.ExportSubjectPublicKeyInfoPem(), Token);
+        await PackAsync("signed", "1.0.0");
+        await File.WriteAllTextAsync(Path.Combine(hosts.Folder, Package), "This is not an archive.", Token);
+        Task<string> InstallAsync() => hosts.CephAsync(Manager, $"module install -i {Package}");
+        await hosts.MustAsync(Manager, "module trust require on");
+        try
+        {
+            await FollowToolAsync(await InstallAsync(), ("FOLDER", "sources/signed"));
+            await FollowToolAsync(await InstallAsync(), ("FILE", Package), ("KEY", "private.pem"));
+            await FollowAsync(await InstallAsync(), "public.pem", start: "If you trust");
+
+            Assert.Contains("signed by NAME", await InstallAsync(), StringComparison.Ordinal);
+        }
+        finally
+        {
+            await hosts.MustAsync(Manager, "module trust require off");
+        }
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task An_index_with_a_wrong_version_or_an_invalid_name_works_after_it_is_recreated()
+    {
+        await PackAsync("listed", "1.0.0");
+        var folder = Directory.CreateDirectory(Path.Combine(hosts.Folder, "index")).FullName;
+        var index = Path.Combine(folder, "index.json");
+        File.Move(Path.Combine(hosts.Folder, "listed-1.0.0.mgrp"), Path.Combine(folder, "listed-1.0.0.mgrp"));
+        await ToolRun.RunMgrpAsync(hosts.Folder, "module", "index", folder);
+        await hosts.MustAsync(Manager, $"module index set {index}");
+        var intact = await File.ReadAllTextAsync(index, Token);
+
+        foreach (var (right, wrong) in new[] { ("\"1.0.0\"", "\"1.0.1\""), ("\"listed\"", "\"Not a name\"") })
+        {
+            await File.WriteAllTextAsync(index, intact.Replace(right, wrong, StringComparison.Ordinal), Token);
+
+            await FollowToolAsync(await hosts.CephAsync(Manager, "module install listed"), ("FOLDER", folder));
+
+            await hosts.MustAsync(Manager, "module install listed");
+        }
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_change_that_run_has_held_back_is_sent_with_the_suggested_flag()
+    {
+        await PackAsync("once", "1.0.0");
+        await hosts.MustAsync(Manager, "osd unset noout");
+        string[] arguments = ["-c", $"{Manager}/ceph.conf", "--module", "sources/once", "once", "send"];
+        var held = await ToolRun.RunMgrpAsync(hosts.Folder, ["run", .. arguments]);
+        Assert.DoesNotContain("noout", await hosts.CephAsync(Manager, "osd dump"), StringComparison.Ordinal);
+
+        var sent = await ToolRun.RunMgrpAsync(hosts.Folder, [.. ToolWords(held.Everything), .. arguments]);
+
+        Assert.True(sent.ExitCode == 0, sent.Everything);
+        Assert.Contains("noout", await hosts.CephAsync(Manager, "osd dump"), StringComparison.Ordinal);
+        await hosts.MustAsync(Manager, "osd unset noout");
+    }
+
+    [GeneratedRegex("'mgrp ((?:module|run) [^']+)'")]
+    private static partial Regex ToolSuggestion();
+
+    private static string[] ToolWords(string message)
+    {
+        var suggested = ToolSuggestion().Match(message);
+        Assert.True(suggested.Success, message);
+        return suggested.Groups[1].Value.Split(' ');
+    }
+
+    private RunningCommand StartMgrp(params string[] arguments)
+    {
+        var start = MgrpProgram.StartInfo(Path.Combine(AppContext.BaseDirectory, "mgrp.dll"), arguments);
+        start.WorkingDirectory = hosts.Folder;
+        return new RunningCommand(start);
+    }
+
+    private async Task FollowRecordRemedyAsync(string host)
+    {
+        const string Problem = $"{DamagedKey} is damaged";
+        await FollowAsync(await UntilAsync(host, "health detail", Problem), file: "", start: Problem);
+        await Eventually.SeeAsync(
+            () => hosts.CephAsync(host, "health detail"),
+            static health => health.Contains("HEALTH_", StringComparison.Ordinal) && !health.Contains(Problem, StringComparison.Ordinal),
+            "the check is cleared",
+            Token);
+    }
+
+    private async Task FollowToolAsync(string message, params (string Placeholder, string Value)[] values)
+    {
+        var words = ToolWords(message).Select(word => Array.Find(values, value => value.Placeholder == word).Value ?? word);
+        var run = await ToolRun.RunMgrpAsync(hosts.Folder, [.. words]);
+        Assert.True(run.ExitCode == 0, $"{message}: {run.Everything}");
+    }
+
     [GeneratedRegex("'((?:mgrp )?ceph [^']+)'")]
     private static partial Regex Suggestion();
 
-    private Task FollowAsync(string message, string file)
+    /// <param name="start">The text after which the suggestion comes, if the message has several.</param>
+    private Task FollowAsync(string message, string file, string start = "")
     {
-        var suggested = Suggestion().Match(message);
+        Assert.Contains(start, message, StringComparison.Ordinal);
+        var suggested = Suggestion().Match(message, message.IndexOf(start, StringComparison.Ordinal));
         Assert.True(suggested.Success, message);
         var line = suggested.Groups[1].Value;
         return ShellAsync(line.Replace("FILE", file, StringComparison.Ordinal).Replace("VALUE", "blue", StringComparison.Ordinal));

@@ -15,7 +15,7 @@ internal sealed record StoreCopyRecord(int Format, StoreCopy[] Copies, int? Waiv
     public static readonly RecordSet<StoreCopyRecord> Records = new("mgr/.store-copies/", CurrentFormat, DataJson.Default.StoreCopyRecord)
     {
         IsValid = static (_, record) => record.Copies.All(static copy => copy is { Pieces: >= 0, StoreVersion: >= 1 }),
-        Fallback = "The copies of the module's store cannot be restored; restore the key, or remove it with 'ceph config-key rm'",
+        Fallback = "The copies of the module's store cannot be restored; restore the key, or remove it with 'ceph config-key rm {key}'",
         IsPurged = true,
     };
 
