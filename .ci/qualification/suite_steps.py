@@ -15,7 +15,7 @@ MINUTES = 45
 BY_CLASS = {
     'plugins/checkup/tests': ['ceph16', 'ceph20', 'jq'],
     'plugins/diagnose/tests': ['ceph16', 'ceph20', 'jq', 'clang'],
-    'plugins/volume_usage/tests': ['ceph16', 'ceph20'],
+    'plugins/volume_usage/tests': ['ceph16', 'ceph20', 'prometheus'],
 }
 NEEDS = {
     'plugin-sdk/python/tests': ['node', 'full', 'ceph18', 'ceph20'],

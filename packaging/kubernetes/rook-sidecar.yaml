@@ -9,7 +9,10 @@ metadata:
   namespace: rook-ceph
 spec:
   caps:
-    mon: allow r
+    # The second grant lets the sidecar fetch the read-only keys of modules, and has no effect until you create one. A Kubernetes name
+    # cannot contain an underscore, so create the key of volume_usage in Rook's toolbox. Rook leaves it alone.
+    #   ceph auth get-or-create client.mgrp-reader.volume_usage mon 'allow r' osd 'allow r class-read' mds 'allow r'
+    mon: 'allow r, allow command "auth get" with entity prefix client.mgrp-reader.'
     mgr: allow r
 ---
 # The enabled modules, their options, packages and API keys. Prefer a storage class that does not depend on this Ceph cluster, so that

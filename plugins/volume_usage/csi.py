@@ -1,34 +1,55 @@
 """Finds the Kubernetes objects of a volume in what ceph-csi stores in the cluster."""
 
 import re
-from typing import Any, Mapping
+from typing import Any, Mapping, NamedTuple, Optional
 
 import rados
 
-from .volume import Owner
+from .volume import UUID, Owner, Role
 
 _PREFIX = "csi.storage.k8s.io/"
 # A storage class can change the name's prefix, but the name always ends with the UUID that the journal uses.
-_UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$")
+_NAME = re.compile(rf"(?P<volume>.*(?P<uuid>{UUID}))(?P<temporary>-temp)?")
 
 
-def find_owner(name: str, metadata: Mapping[str, str], journal: Any) -> Owner:
+class Identity(NamedTuple):
+    role: Role
+    owner: Owner
+    # The name of the volume that a helper image was created for.
+    serves: Optional[str] = None
+
+
+def identify(name: str, metadata: Mapping[str, str], journal: Any) -> Identity:
     """`metadata` is that of the image or subvolume, and `journal` is the I/O context that has ceph-csi's journal."""
-    # ceph-csi stores a VolumeSnapshot of an image as another image.
-    namespace = metadata.get(_PREFIX + "pvc/namespace") or metadata.get(_PREFIX + "volumesnapshot/namespace")
-    if namespace:
-        return Owner(namespace, metadata.get(_PREFIX + "pvc/name"), metadata.get(_PREFIX + "pv/name"))
+    snapshot_namespace = metadata.get(_PREFIX + "volumesnapshot/namespace")
+    owner = Owner(metadata.get(_PREFIX + "pvc/namespace") or snapshot_namespace,
+                  metadata.get(_PREFIX + "pvc/name"), metadata.get(_PREFIX + "pv/name"))
+    parts = _NAME.fullmatch(name)
+    if not parts:
+        return Identity(Role.OTHER, owner)
+    if parts["temporary"]:
+        # Any metadata was copied from the clone's source, which is another claim.
+        return Identity(Role.TEMPORARY, Owner(), parts["volume"])
 
-    # Without its option --setmetadata, ceph-csi writes only the journal, which lacks the claim's name.
-    uuid = _UUID.search(name)
-    entry = _read_journal(journal, f"csi.volume.{uuid[0]}") if uuid else {}
-    return Owner(namespace=entry.get("csi.volume.owner"), persistent_volume=entry.get("csi.volname"))
+    if not name.startswith("csi-snap-"):
+        if owner.claim:
+            return Identity(Role.VOLUME, owner)
+        # Without its option --setmetadata, ceph-csi writes only the journal, which lacks the claim's name.
+        entry = _read_journal(journal, f"csi.volume.{parts['uuid']}")
+        if entry or name.startswith("csi-vol-"):
+            return Identity(Role.VOLUME, Owner(entry.get("csi.volume.owner", owner.namespace), None, entry.get("csi.volname")))
+
+    # ceph-csi stores a VolumeSnapshot of an image as another image.
+    entry = _read_journal(journal, f"csi.snap.{parts['uuid']}")
+    if entry or snapshot_namespace or name.startswith("csi-snap-"):
+        return Identity(Role.SNAPSHOT, Owner(owner.namespace or entry.get("csi.volume.owner")), entry.get("csi.source"))
+    return Identity(Role.OTHER, owner)
 
 
 def _read_journal(journal: Any, entry: str) -> dict[str, str]:
     try:
         with rados.ReadOpCtx() as read:
-            values, _ = journal.get_omap_vals_by_keys(read, ("csi.volname", "csi.volume.owner"))
+            values, _ = journal.get_omap_vals_by_keys(read, ("csi.volname", "csi.volume.owner", "csi.source"))
             journal.operate_read_op(read, entry)
             return {key: value.decode(errors="replace") for key, value in values if value}
     except (rados.ObjectNotFound, rados.PermissionError):

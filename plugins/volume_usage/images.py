@@ -1,90 +1,224 @@
-"""Measures the RBD images of a pool as `rbd du` does, but only from their object maps."""
+"""Reads the RBD images of a pool, with all their snapshots."""
 
-from dataclasses import replace
-from typing import Any, Iterator, Optional
+import struct
+from collections import defaultdict
+from dataclasses import dataclass, replace
+from datetime import timezone
+from typing import Any, Callable, Iterator, NamedTuple, Optional
 
 import rados
 import rbd
 
-from . import csi
-from .volume import Volume, unreadable
+from . import csi, objects
+from .objects import Found, Layout, TooManyObjects, Usage
+from .volume import Role, Step, Volume, failed, unreadable
+
+_PAGE = 500
+# A trash entry begins with its version, length and source, and then has the length of the image's name.
+_TRASH_HEADER = struct.Struct("<7xI")
 
 
-def read_pool(cluster: Any, pool: str) -> Iterator[Volume]:
+class ScanLimit(NamedTuple):
+    max_objects: int
+    # The objects of each pool, as far as Ceph has reported them.
+    objects: dict[str, int]
+
+
+class Entry(NamedTuple):
+    # An image of format 1 has no ID.
+    id: str
+    name: str
+    is_trashed: bool
+
+
+@dataclass
+class Image:
+    entry: Entry
+    volume: Volume
+    layout: Layout
+    parent_id: Optional[str]
+    # The name of the image that a helper image was created for.
+    serves: Optional[str]
+
+
+def read_pool(cluster: Any, pool: str, find_limit: Callable[[], ScanLimit]) -> Iterator[Step]:
+    uncounted: dict[str, list[Image]] = defaultdict(list)
     with cluster.open_ioctx(pool) as ioctx:
         for namespace in ["", *rbd.RBD().namespace_list(ioctx)]:
             ioctx.set_namespace(namespace)
-            yield from _read_namespace(ioctx, f"{namespace}/" if namespace else "")
+            images: list[Image] = []
+            yield from _read_namespace(cluster, ioctx, namespace, images)
+            yield from _assign_helpers(images)
+            for image in images:
+                if image.volume.used is None:
+                    uncounted[image.layout.pool].append(image)
+    for data_pool, images in uncounted.items():
+        yield from _scan(cluster, data_pool, images, find_limit())
 
 
-def _read_namespace(ioctx: Any, prefix: str) -> Iterator[Volume]:
-    try:
-        listed = list(rbd.RBD().list2(ioctx))
-        trashed = list(rbd.RBD().trash_list(ioctx))
-    except rbd.Error as error:
-        yield unreadable(f"{prefix}*", error)
-        return
-
+def _read_namespace(cluster: Any, ioctx: Any, namespace: str, images: list[Image]) -> Iterator[Volume]:
+    prefix = f"{namespace}/" if namespace else ""
     # An image that is being removed is in both lists. Several images in the trash can have the same name.
-    trashed_ids = {entry["id"] for entry in trashed}
-    for entry in [*trashed, *(entry for entry in listed if entry["id"] not in trashed_ids)]:
-        is_trashed = entry["id"] in trashed_ids
-        name = prefix + entry["name"] + (f"@trash-{entry['id']}" if is_trashed else "")
+    entries: dict[str, Entry] = {}
+    for list_entries in (_list_images, _list_trash):
         try:
-            volume = _read_image(ioctx, name, entry)
-        except (rbd.Error, rados.Error, UnicodeDecodeError) as error:
-            volume = unreadable(name, error)
-        if volume:
-            yield replace(volume, note=volume.note or "in the trash") if is_trashed else volume
+            for entry in list_entries(ioctx):
+                entries[entry.id or entry.name] = entry
+        except Exception as error:
+            yield unreadable(f"{prefix}*", error)
+
+    for entry in entries.values():
+        name = prefix + entry.name + (f"@trash-{entry.id}" if entry.is_trashed else "")
+        try:
+            image = _read_image(cluster, ioctx, namespace, name, entry)
+        except Exception as error:
+            yield unreadable(name, error)
+            continue
+        if image:
+            images.append(image)
+            yield replace(image.volume, is_provisional=True) if image.volume.is_helper else image.volume
 
 
-def _read_image(ioctx: Any, name: str, entry: dict[str, Any], may_retry: bool = True) -> Optional[Volume]:
+def _list_images(ioctx: Any) -> Iterator[Entry]:
+    return (Entry(entry["id"], entry["name"], is_trashed=False) for entry in rbd.RBD().list2(ioctx))
+
+
+def _list_trash(ioctx: Any) -> Iterator[Entry]:
+    """Ceph's `trash_list` stops with an IndexError at an entry whose source it does not know, such as a migration."""
+    after = ""
+    while True:
+        with rados.ReadOpCtx() as read:
+            values, _ = ioctx.get_omap_vals(read, after, "id_", _PAGE)
+            try:
+                ioctx.operate_read_op(read, "rbd_trash")
+            except rados.ObjectNotFound:
+                return
+            page = list(values)
+        if not page:
+            return
+        for after, value in page:
+            yield Entry(after[len("id_"):], _read_trashed_name(value or b""), is_trashed=True)
+
+
+def _read_trashed_name(value: bytes) -> str:
+    """An image with a damaged entry can still be opened by its ID."""
+    length = _TRASH_HEADER.unpack_from(value)[0] if len(value) >= _TRASH_HEADER.size else 0
+    return value[_TRASH_HEADER.size:_TRASH_HEADER.size + length].decode(errors="backslashreplace")
+
+
+def _read_image(cluster: Any, ioctx: Any, namespace: str, name: str, entry: Entry, may_retry: bool = True) -> Optional[Image]:
     """Returns None if the image has been deleted since it was listed."""
-    # An image of format 1 has no ID. A read-only image takes no lock and no watch, so it delays no client.
-    address = {"image_id": entry["id"]} if entry["id"] else {"name": entry["name"]}
+    # A read-only image takes no lock and no watch, so it delays no client.
+    address = {"image_id": entry.id} if entry.id else {"name": entry.name}
     try:
-        image = rbd.Image(ioctx, read_only=True, **address)
+        opened = rbd.Image(ioctx, read_only=True, **address)
     except rbd.ImageNotFound:
         return None
 
     try:
-        with image:
-            owner = csi.find_owner(entry["name"], dict(image.metadata_list()) if entry["id"] else {}, ioctx)
-            return _measure(image, Volume(name, owner, size=image.size()))
-    except rbd.ImageNotFound:
+        with opened:
+            image = _describe(opened, ioctx, name, entry, _read_layout(cluster, opened, namespace))
+            if _has_valid_maps(opened, image.layout):
+                image.volume = _with_usage(image.volume, objects.read_maps(ioctx, entry.id, image.layout))
+            return image
+    except (rbd.ImageNotFound, rados.ObjectNotFound):
         # The image or one of its snapshots was deleted meanwhile. Opening it again shows which.
         if not may_retry:
             raise
-        return _read_image(ioctx, name, entry, may_retry=False)
+        return _read_image(cluster, ioctx, namespace, name, entry, may_retry=False)
 
 
-def _measure(image: Any, volume: Volume) -> Volume:
-    snapshots = sorted(image.list_snaps(), key=lambda snapshot: snapshot["id"])
-    names = [snapshot["name"] for snapshot in snapshots if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER]
-    volume = replace(volume, snapshots=len(names))
-
-    # Without valid object maps, librbd would list every object of the image on the OSDs.
-    if not image.features() & rbd.RBD_FEATURE_FAST_DIFF:
-        return replace(volume, note="has no fast-diff")
-    if not all(_has_valid_map(image, snapshot_id) for snapshot_id in [None, *(snapshot["id"] for snapshot in snapshots)]):
-        return replace(volume, note="needs 'rbd object-map rebuild'")
-
-    # Each snapshot, and finally the image, counts with the objects that have changed since the previous snapshot.
-    return replace(volume, used=sum(_changed_bytes(image, old, new) for old, new in zip([None, *names], [*names, None])))
+def _read_layout(cluster: Any, opened: Any, namespace: str) -> Layout:
+    snapshots = sorted((snapshot["id"], snapshot["size"]) for snapshot in opened.list_snaps())
+    return Layout(
+        pool=cluster.pool_reverse_lookup(opened.data_pool_id()),
+        namespace=namespace,
+        prefix=opened.block_name_prefix(),
+        object_size=opened.stat()["obj_size"],
+        stripe_count=opened.stripe_count() or 1,
+        states=[*snapshots, (rados.LIBRADOS_SNAP_HEAD, opened.size())])
 
 
-def _has_valid_map(image: Any, snapshot_id: Optional[int]) -> bool:
-    image.set_snap_by_id(snapshot_id)
-    return not image.flags() & (rbd.RBD_FLAG_OBJECT_MAP_INVALID | rbd.RBD_FLAG_FAST_DIFF_INVALID)
+def _describe(opened: Any, ioctx: Any, name: str, entry: Entry, layout: Layout) -> Image:
+    identity = csi.identify(entry.name, dict(opened.metadata_list()) if entry.id else {}, ioctx)
+    try:
+        parent_id = opened.parent_id()
+    except rbd.ImageNotFound:
+        parent_id = None
+    volume = Volume(
+        name, identity.owner, size=opened.size(), snapshots=len(layout.states) - 1, note="its objects are being counted",
+        is_provisional=True, data_pool=layout.pool, role=identity.role, is_trashed=entry.is_trashed, has_parent=bool(parent_id))
+    if identity.role is Role.VOLUME and entry.id and not entry.is_trashed:
+        volume = replace(
+            volume,
+            created_at=opened.create_timestamp().replace(tzinfo=timezone.utc).timestamp(),
+            clients=tuple(sorted(watcher["addr"] for watcher in opened.watchers_list())))
+    return Image(entry, volume, layout, parent_id, identity.serves)
 
 
-def _changed_bytes(image: Any, old: Optional[str], new: Optional[str]) -> int:
-    total = 0
+def _has_valid_maps(opened: Any, layout: Layout) -> bool:
+    if not opened.features() & rbd.RBD_FEATURE_FAST_DIFF:
+        return False
+    for snapshot, _ in reversed(layout.states):
+        if snapshot != rados.LIBRADOS_SNAP_HEAD:
+            opened.set_snap_by_id(snapshot)
+        if opened.flags() & (rbd.RBD_FLAG_OBJECT_MAP_INVALID | rbd.RBD_FLAG_FAST_DIFF_INVALID):
+            return False
+    return True
 
-    def add(offset: int, length: int, exists: bool) -> None:
-        nonlocal total
-        total += length if exists else 0
 
-    image.set_snap(new)
-    image.diff_iterate(0, image.size(), old, add, include_parent=False, whole_object=True)
-    return total
+def _assign_helpers(images: list[Image]) -> Iterator[Volume]:
+    """Gives the image of a VolumeSnapshot the claim that it was taken of, and a temporary image the claim of its clone."""
+    by_id = {image.entry.id: image for image in images}
+    by_name = {image.entry.name: image for image in sorted(images, key=lambda image: not image.entry.is_trashed)}
+    for image in images:
+        if not image.volume.is_helper:
+            continue
+        served = by_name.get(image.serves or "")
+        if not served and image.volume.role is Role.SNAPSHOT and image.parent_id:
+            served = by_id.get(image.parent_id)
+        if served and image.volume.owner.namespace in (None, served.volume.owner.namespace):
+            image.volume = replace(image.volume, owner=served.volume.owner)
+        yield image.volume
+
+
+def _scan(cluster: Any, pool: str, images: list[Image], limit: ScanLimit) -> Iterator[Step]:
+    """Measures the images that have no valid object maps, with one listing of the pool that holds their data."""
+    found = {(image.layout.namespace, image.layout.prefix): Found(image.layout) for image in images}
+    try:
+        if limit.objects.get(pool, 0) > limit.max_objects:
+            raise TooManyObjects
+        with cluster.open_ioctx(pool) as ioctx:
+            yield from objects.list_pool(ioctx, found, limit.max_objects)
+    except TooManyObjects:
+        enough = 2 * max(limit.objects.get(pool, 0), limit.max_objects, 1)
+        note = (f"has no valid fast-diff, and pool {pool} has more than {limit.max_objects} objects; to list them, "
+                f"run 'ceph config set mgr mgr/volume_usage/scan_max_objects {enough}'")
+        yield from (replace(image.volume, note=note, is_provisional=False) for image in images)
+        return
+    except Exception as error:
+        yield from (failed(image.volume, error) for image in images)
+        return
+
+    with_snapshots = []
+    for image in images:
+        listed = found[image.layout.namespace, image.layout.prefix]
+        if image.volume.snapshots and listed.bytes:
+            with_snapshots.append((image.volume, listed))
+            yield replace(image.volume, used=listed.bytes, note="lower bound: its snapshots are being counted")
+        else:
+            yield _with_usage(image.volume, Usage(listed.bytes, 0))
+
+    for volume, listed in sorted(with_snapshots, key=lambda pair: pair[1].bytes):
+        try:
+            with cluster.open_ioctx(pool) as ioctx:
+                usage = yield from objects.count_versions(ioctx, listed)
+            yield _with_usage(volume, usage)
+        except Exception as error:
+            yield failed(volume, error)
+
+
+def _with_usage(volume: Volume, usage: Usage) -> Volume:
+    notes = {Role.SNAPSHOT: "holds a VolumeSnapshot", Role.TEMPORARY: "temporary image of a clone"}
+    note = "in the trash" if volume.is_trashed else notes.get(volume.role)
+    return replace(volume, used=usage.total, in_snapshots=usage.in_snapshots, note=note, is_provisional=False)

@@ -13,23 +13,31 @@ USED = Gauge("used_bytes", "Space that the volume uses, before replication", _LA
 SIZE = Gauge("size_bytes", "Provisioned size of the image, or quota of the subvolume", _LABELS, unit="bytes")
 SNAPSHOTS = Gauge("snapshots", "Snapshots of the volume", _LABELS)
 MEASURED = Gauge("measured_timestamp_seconds", "When the volume was last read", _LABELS)
+# Its first three labels are those of Ceph's ceph_rbd_* series.
+CLAIM = Gauge("rbd_claim_info", "Always 1; joins an RBD image to its claim", ["pool", "namespace", "image", "pvc_namespace", "pvc", "pv"])
 COMPLETE = Gauge("source_complete", "1 if every volume of the pool or file system was read in the last refresh", ["kind", "pool"])
 
 
 def publish(kind: str, pool: str, volume: Volume) -> None:
     labels = _labels(kind, pool, volume)
     measured_at = None if volume.has_failed and volume.snapshots is None else volume.measured_at
-    values: dict[Gauge, Optional[float]] = {USED: volume.used, SIZE: volume.size, SNAPSHOTS: volume.snapshots, MEASURED: measured_at}
+    # A lower bound that the same refresh replaces would look like a change in usage.
+    used = None if volume.is_provisional else volume.used
+    values: dict[Gauge, Optional[float]] = {USED: used, SIZE: volume.size, SNAPSHOTS: volume.snapshots, MEASURED: measured_at}
     for gauge, value in values.items():
         if value is None:
             gauge.remove(**labels)
         else:
             gauge.labels(**labels).set(value)
+    if claim := _claim_labels(kind, pool, volume):
+        CLAIM.labels(**claim).set(1)
 
 
 def remove(kind: str, pool: str, volume: Volume) -> None:
     for gauge in (USED, SIZE, SNAPSHOTS, MEASURED):
         gauge.remove(**_labels(kind, pool, volume))
+    if claim := _claim_labels(kind, pool, volume):
+        CLAIM.remove(**claim)
 
 
 def publish_source(kind: str, pool: str, is_complete: bool) -> None:
@@ -38,6 +46,14 @@ def publish_source(kind: str, pool: str, is_complete: bool) -> None:
 
 def remove_source(kind: str, pool: str) -> None:
     COMPLETE.remove(kind=kind, pool=pool[:_MAX_LABEL])
+
+
+def _claim_labels(kind: str, pool: str, volume: Volume) -> Optional[dict[str, str]]:
+    if kind != "rbd" or volume.is_trashed or volume.is_helper or not (volume.owner.claim or volume.owner.persistent_volume):
+        return None
+    labels = _labels(kind, pool, volume)
+    namespace, _, image = labels["name"].rpartition("/")
+    return {"namespace": namespace, "image": image, **{key: labels[key] for key in ("pool", "pvc_namespace", "pvc", "pv")}}
 
 
 def _labels(kind: str, pool: str, volume: Volume) -> dict[str, str]:

@@ -10,20 +10,22 @@ from mgr_module import CLIReadCommand, CLIWriteCommand, HandleCommandResult, Mgr
 from mgrp import Argument, Request, Table, route
 from object_format import ErrorResponse, ErrorResponseHandler
 
-from . import images, metrics, report, subvolumes
+from . import breakdown, images, metrics, objects, orphans, report, subvolumes
+from .pools import Pools
 from .source import Pace, Source
-from .volume import Volume
+from .volume import Step
 
 TICK_S = 5
 DISCOVERY_S = 60
 MAX_WAIT_S = 600
 STOP_S = 2
 MIN_RATE = 0.1
+MIN_SCAN_RATE = 100
 REPLICATED = 1
 
 CLIENT_OPTIONS = {
     # One PG that is down must not stop the refresh of a whole pool.
-    "rados_osd_op_timeout": "30",
+    "rados_osd_op_timeout": str(objects.OSD_TIMEOUT_S),
     "client_mount_timeout": "60",
     # Subvolumes belong to root. The key, and not the user ID, is what makes this client read-only.
     "client_permissions": "false",
@@ -35,7 +37,7 @@ CLIENT_OPTIONS = {
 }
 
 NAMESPACE = Argument("Only the volumes of this Kubernetes namespace", example="shop")
-POOL = Argument("Only the volumes of this RBD pool or file system", example="rbd")
+POOL = Argument("Only the volumes of this RBD pool, data pool or file system", example="rbd")
 MATCH = Argument("Only the volumes whose name, claim or PersistentVolume matches this pattern", example="data-*")
 BY = Argument("Show totals instead of single volumes", example="namespace")
 LIMIT = Argument("How many single volumes to show; by default 20, and 0 shows all", example="100")
@@ -46,15 +48,22 @@ class Module(MgrModule):
     MODULE_OPTIONS = [
         Option("interval", type="secs", default=300, min=1, runtime=True, desc="Pause between two refreshes of a pool or file system"),
         Option("max_rate", type="float", default=100, min=MIN_RATE, runtime=True, desc="Volumes to read per second in all pools"),
+        Option("scan_rate", type="int", default=10_000, min=MIN_SCAN_RATE, runtime=True,
+               desc="Object names to list per second in all pools, for images without fast-diff"),
+        Option("scan_max_objects", type="int", default=5_000_000, min=0, runtime=True,
+               desc="Do not list a pool with more objects than this; its images without fast-diff then have no value"),
         Option("quota_warning_ratio", type="float", default=0, min=0, max=1, runtime=True,
                desc="Raise SUBVOLUME_NEAR_QUOTA at this fraction of a quota, such as 0.85; 0 disables the check"),
     ]
 
     used, size, snapshots, measured, complete = metrics.USED, metrics.SIZE, metrics.SNAPSHOTS, metrics.MEASURED, metrics.COMPLETE
+    claim = metrics.CLAIM
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self._pace = Pace(lambda: max(MIN_RATE, self._number("max_rate")))
+        self._scan_pace = Pace(lambda: max(MIN_SCAN_RATE, self._number("scan_rate")))
+        self._pools = Pools([])
         self._wake = threading.Event()
         self._lock = threading.Lock()
         self._sources: dict[tuple[str, str, int], Source] = {}
@@ -66,7 +75,7 @@ class Module(MgrModule):
             self._wake.clear()
             sources = self._find_sources()
             for source in sources:
-                source.refresh_if_due(self._number("interval"), self._pace)
+                source.refresh_if_due(self._number("interval"), self._pace, self._scan_pace)
                 metrics.publish_source(source.kind, source.name, bool(source.refreshed_at) and not report.find_problem(source))
             self._update_health([source for source in sources if source.kind == "cephfs"])
             self._wake.wait(TICK_S)
@@ -74,6 +83,7 @@ class Module(MgrModule):
     def shutdown(self) -> None:
         """Lets the refreshes unmount. One that Ceph blocks ends with the process."""
         self._pace.stopping.set()
+        self._scan_pace.stopping.set()
         self._wake.set()
         deadline = time.monotonic() + STOP_S
         for source in list(self._sources.values()):
@@ -89,28 +99,51 @@ class Module(MgrModule):
         namespace: Annotated[Optional[str], NAMESPACE] = None,
         pool: Annotated[Optional[str], POOL] = None,
         match: Annotated[Optional[str], MATCH] = None,
-        by: Annotated[Optional[Literal["namespace", "pool"]], BY] = None,
+        by: Annotated[Optional[Literal["namespace", "pool", "claim"]], BY] = None,
         limit: Annotated[int, LIMIT] = 20,
         wait: Annotated[int, WAIT] = 0,
     ) -> Table:
         """List the RBD images and CephFS subvolumes that use the most space"""
         if limit < 0 or not 0 <= wait <= MAX_WAIT_S:
             raise ErrorResponse(f"--limit must not be negative, and --wait must be from 0 to {MAX_WAIT_S}", -errno.EINVAL)
-        sources = self._select_sources(pool)
-        deadline = time.monotonic() + wait
-        while time.monotonic() < deadline and any(source.is_requested or source.is_refreshing for source in sources):
-            if self._pace.stopping.wait(0.1):
-                break
-        rows = report.select(sources, namespace, match)
+        rows = report.select(self._wait_for(pool, wait).sources_of(pool), namespace, match, pool)
         return report.totals(rows, by) if by else report.largest(rows, limit)
+
+    @CLIReadCommand("volume breakdown")
+    @ErrorResponseHandler()
+    def show_breakdown(self, pool: Annotated[Optional[str], POOL] = None, wait: Annotated[int, WAIT] = 0) -> Table:
+        """Show how much of each pool is used by volumes, snapshots, the trash and anything else"""
+        pools = self._wait_for(pool, wait)
+        names = pools.data_pools()
+        if pool:
+            names = [name for name in names if name == pool or name in pools.of_file_system.get(pool, [])]
+        return breakdown.table(pools, names, self._read_pool_statistic("stored"))
+
+    @CLIReadCommand("volume orphans")
+    @ErrorResponseHandler()
+    def list_orphans(
+        self,
+        namespace: Annotated[Optional[str], NAMESPACE] = None,
+        pool: Annotated[Optional[str], POOL] = None,
+        wait: Annotated[int, WAIT] = 0,
+        inbuf: Optional[str] = None,
+    ) -> Table:
+        """List the ceph-csi volumes that are not in the output of 'kubectl get pv -o json', which -i FILE passes"""
+        listed = orphans.parse(inbuf)
+        # The volumes of any pool can show that the list belongs to this cluster.
+        self._wait_for(None, wait)
+        pools = self._wait_for(pool, 0)
+        orphans.require_match(listed, report.select(pools.sources, None, None))
+        return orphans.table(listed, report.select(pools.sources_of(pool), namespace, None, pool))
 
     @route("GET", "/volumes")
     def volumes(self, request: Request) -> Table:
         """List all volumes; the query takes namespace, pool, match and by, as 'volume usage' does"""
         query = {key: values[-1] for key, values in request.query.items()}
-        if query.keys() - {"namespace", "pool", "match", "by"} or query.get("by") not in (None, "namespace", "pool"):
-            raise ErrorResponse("the query takes only namespace, pool, match, and by=namespace or by=pool", -errno.EINVAL)
-        rows = report.select(self._select_sources(query.get("pool")), query.get("namespace"), query.get("match"))
+        if query.keys() - {"namespace", "pool", "match", "by"} or query.get("by") not in (None, "namespace", "pool", "claim"):
+            raise ErrorResponse("the query takes only namespace, pool, match, and by=namespace, by=pool or by=claim", -errno.EINVAL)
+        pool = query.get("pool")
+        rows = report.select(self._wait_for(pool, 0).sources_of(pool), query.get("namespace"), query.get("match"), pool)
         return report.totals(rows, query["by"]) if "by" in query else report.largest(rows, limit=0)
 
     @CLIReadCommand("volume sources")
@@ -127,13 +160,32 @@ class Module(MgrModule):
         self._wake.set()
         return HandleCommandResult(stderr="refresh started; 'ceph volume usage --wait 60' waits for it")
 
-    def _select_sources(self, pool: Optional[str]) -> list[Source]:
+    def _wait_for(self, pool: Optional[str], wait: int) -> Pools:
+        """Waits for the refreshes that concern a pool. Only they show whether a pool without an application holds images' data."""
+        if not 0 <= wait <= MAX_WAIT_S:
+            raise ErrorResponse(f"--wait must be from 0 to {MAX_WAIT_S}", -errno.EINVAL)
         sources = self._find_sources()
-        selected = [source for source in sources if not pool or source.name == pool]
-        if pool and not selected:
-            known = ", ".join(source.name for source in sources) or "none"
-            raise ErrorResponse(f"'{pool}' is not a file system or a pool with the application rbd; known: {known}", -errno.ENOENT)
-        return selected
+        pools = self._pools._replace(sources=sources)
+        deadline = time.monotonic() + wait
+        while time.monotonic() < deadline and any(source.is_requested or source.is_refreshing for source in pools.sources_of(pool)):
+            if self._pace.stopping.wait(0.1):
+                break
+        if pool and pool not in (known := sorted({*pools.data_pools(), *pools.of_file_system})):
+            raise ErrorResponse(f"'{pool}' is not a file system, a data pool or a pool with the application rbd; "
+                                f"known: {', '.join(known) or 'none'}", -errno.ENOENT)
+        return pools
+
+    def _read_pool_statistic(self, key: Literal["stored", "objects"]) -> dict[str, int]:
+        return {pool["name"]: pool["stats"][key] for pool in (self.get("df") or {}).get("pools", []) if key in pool["stats"]}
+
+    def _find_scan_limit(self) -> images.ScanLimit:
+        try:
+            counts = self._read_pool_statistic("objects")
+        except Exception as error:
+            # The listing itself stops at the limit, so it does not depend on a running ceph-mgr.
+            self.log.info("the number of objects in each pool is unknown: %s", error)
+            counts = {}
+        return images.ScanLimit(int(self._number("scan_max_objects")), counts)
 
     def _find_sources(self) -> list[Source]:
         with self._lock:
@@ -145,19 +197,27 @@ class Module(MgrModule):
                 self._next_discovery = time.monotonic() + DISCOVERY_S
             return list(self._sources.values())
 
-    def _find_readers(self) -> dict[tuple[str, str, int], Callable[[], Generator[Volume, None, None]]]:
+    def _find_readers(self) -> dict[tuple[str, str, int], Callable[[], Generator[Step, None, None]]]:
         """The key includes the pool's ID, because a pool can be deleted and created again under its name."""
-        readers: dict[tuple[str, str, int], Callable[[], Generator[Volume, None, None]]] = {}
-        for pool in self.get("osd_map")["pools"]:
+        readers: dict[tuple[str, str, int], Callable[[], Generator[Step, None, None]]] = {}
+        pools = self.get("osd_map")["pools"]
+        names = {pool["pool"]: pool["pool_name"] for pool in pools}
+        rbd_pools = [pool for pool in pools if "rbd" in pool["application_metadata"]]
+        for pool in rbd_pools:
             # An erasure-coded pool holds only the data of images, which are listed in a replicated pool.
-            if "rbd" in pool["application_metadata"] and pool["type"] == REPLICATED:
-                readers["rbd", pool["pool_name"], pool["pool"]] = partial(self._read, images.read_pool, pool["pool_name"])
+            if pool["type"] == REPLICATED:
+                name = pool["pool_name"]
+                readers["rbd", name, pool["pool"]] = partial(self._read, images.read_pool, name, self._find_scan_limit)
+        data_pools = {}
         for fs in self.get("fs_map")["filesystems"]:
             name, pool_id = fs["mdsmap"]["fs_name"], fs["mdsmap"]["metadata_pool"]
-            readers["cephfs", name, pool_id] = partial(self._read, subvolumes.read_file_system, name, pool_id)
+            data_pools[name] = [names[each] for each in fs["mdsmap"]["data_pools"] if each in names]
+            default_pool = next(iter(data_pools[name]), None)
+            readers["cephfs", name, pool_id] = partial(self._read, subvolumes.read_file_system, name, pool_id, default_pool)
+        self._pools = Pools([], frozenset(names.values()), frozenset(pool["pool_name"] for pool in rbd_pools), data_pools)
         return readers
 
-    def _read(self, read: Callable[..., Any], *arguments: Any) -> Generator[Volume, None, None]:
+    def _read(self, read: Callable[..., Any], *arguments: Any) -> Generator[Step, None, None]:
         """Connects in the source's thread, because that waits for the monitors, and fails until the operator has created the key."""
         cluster = self.rados
         for option, value in CLIENT_OPTIONS.items():

@@ -1,6 +1,5 @@
 """Turns the sources' volumes into tables and health checks."""
 
-import math
 import time
 from collections import defaultdict
 from fnmatch import fnmatchcase
@@ -9,11 +8,13 @@ from typing import Any, Iterable, NamedTuple, Optional
 from mgrp import Column, Table
 
 from .source import Source
-from .volume import Volume
+from .volume import Role, Volume
 
 _USED = Column("used", "bytes")
 _SIZE = Column("size", "bytes")
 _SNAPSHOTS = Column("snapshots", "number")
+_IN_SNAPSHOTS = Column("in_snapshots", "bytes", "IN SNAPSHOTS")
+_GROUPS = {"namespace": ["namespace"], "pool": ["kind", "pool"], "claim": ["namespace", "claim", "pv"]}
 _AGE = Column("age", "duration")
 _MAX_DETAIL = 100
 
@@ -50,34 +51,39 @@ def _find_first_refresh(source: Source) -> Optional[str]:
     return None if source.refreshed_at else "the first refresh has not finished; --wait 60 waits for it"
 
 
-def select(sources: Iterable[Source], namespace: Optional[str], pattern: Optional[str]) -> list[Row]:
+def select(sources: Iterable[Source], namespace: Optional[str], pattern: Optional[str], pool: Optional[str] = None) -> list[Row]:
     """Volumes that could not be read stay in the result, because they might match."""
     def matches(row: Row) -> bool:
         owner = row.volume.owner
         names = filter(None, [row.volume.name, owner.claim, owner.persistent_volume])
         is_owner_unknown = row.volume.has_failed and row.age is None
         return is_owner_unknown or (
-            (not namespace or owner.namespace == namespace) and (not pattern or any(fnmatchcase(each, pattern) for each in names)))
+            (not pool or pool in (row.source.name, row.volume.data_pool))
+            and (not namespace or owner.namespace == namespace)
+            and (not pattern or any(fnmatchcase(each, pattern) for each in names)))
 
     return [row for source in sources for row in list_rows(source) if matches(row)]
 
 
 def largest(rows: list[Row], limit: int) -> Table:
-    def rank(row: Row) -> tuple[float, str, str]:
-        # A volume with an unknown usage might be full, or the largest of all.
-        upper_bound = next(value for value in (row.volume.used, row.volume.size, math.inf) if value is not None)
-        return -upper_bound, row.source.name, row.volume.name
+    def rank(row: Row) -> tuple[bool, int, str, str]:
+        volume = row.volume
+        size = volume.size if volume.used is None else volume.used
+        return volume.used is None, -(size or 0), row.source.name, volume.name
 
     gaps = [row for row in rows if row.is_gap]
     volumes = sorted((row for row in rows if not row.is_gap), key=rank)
-    table = Table(
-        ["namespace", "claim", "kind", "pool", "name", _USED, _SIZE, Column("full", "percent"), _SNAPSHOTS, _AGE, "pv", "note"],
-        title=f"The largest {limit} of {len(volumes)} volumes" if 0 < limit < len(volumes) else "")
+    title = f"The largest {limit} of {len(volumes)} volumes" if 0 < limit < len(volumes) else ""
+    if title and (unknown := sum(row.volume.used is None for row in volumes[limit:])):
+        title += f"; the usage of {unknown} others is unknown, and --limit 0 shows why"
+    table = Table(["namespace", "claim", "kind", "pool", "name", _USED, _SIZE, Column("full", "percent"), _SNAPSHOTS, _AGE, "pv", "note",
+                   _IN_SNAPSHOTS, Column("data_pool", title="DATA POOL")], title=title)
     for row in gaps + volumes[:limit or None]:
         source, volume = row
         owner = volume.owner
         table.add_row([owner.namespace, owner.claim, source.kind, source.name, volume.name, volume.used, volume.size,
-                       row.quota_used, volume.snapshots, row.age, owner.persistent_volume, volume.note])
+                       row.quota_used, volume.snapshots, row.age, owner.persistent_volume, volume.note,
+                       volume.in_snapshots, volume.data_pool])
     return table
 
 
@@ -85,21 +91,35 @@ def totals(rows: list[Row], by: str) -> Table:
     """`used` is unknown if any part of it is. `at_least` is the sum of the known parts."""
     groups: dict[tuple[Optional[str], ...], list[Row]] = defaultdict(list)
     for row in rows:
-        groups[(row.volume.owner.namespace,) if by == "namespace" else (row.source.kind, row.source.name)].append(row)
+        groups[_group_of(row, by)].append(row)
 
     # A volume that was never read can belong to any namespace.
-    unread = [row for row in rows if row.volume.has_failed and row.age is None] if by == "namespace" else []
-    keys = ["namespace"] if by == "namespace" else ["kind", "pool"]
+    unread = [row for row in rows if row.volume.has_failed and row.age is None] if by != "pool" else []
+    keys = _GROUPS[by]
     result: list[dict[str, Any]] = [{**dict(zip(keys, key)), **_add_up(group, unread)} for key, group in groups.items()]
     result.sort(key=lambda total: -total["at_least"])
     sums = [Column("volumes", "number"), _USED, Column("at_least", "bytes", "AT LEAST"), _SIZE, _SNAPSHOTS]
-    return Table([*keys, *sums, _AGE, "note"], result)
+    return Table([*keys, *sums, _AGE, "note", _IN_SNAPSHOTS], result)
+
+
+def _group_of(row: Row, by: str) -> tuple[Optional[str], ...]:
+    source, volume = row
+    if by == "pool":
+        return source.kind, volume.data_pool if source.kind == "rbd" and volume.data_pool else source.name
+    owner = volume.owner
+    return (owner.namespace,) if by == "namespace" else (owner.namespace, owner.claim, owner.persistent_volume)
 
 
 def _add_up(group: list[Row], unread: list[Row]) -> dict[str, Any]:
     volumes = [row.volume for row in group if not row.is_gap]
     gaps = sorted({row.source.name for row in group if row.is_gap} | {row.source.name for row in unread})
     unknown = sum(volume.used is None for volume in volumes)
+    bounds = sum(volume.is_lower_bound for volume in volumes)
+    notes = [
+        gaps and f"incomplete: {', '.join(gaps)}",
+        unknown and f"usage of {unknown} is unknown",
+        bounds and f"lower bound: the snapshots of {bounds} are not measured",
+    ]
 
     def total(values: list[Optional[int]]) -> Optional[int]:
         return None if gaps or None in values else sum(filter(None, values))
@@ -109,9 +129,11 @@ def _add_up(group: list[Row], unread: list[Row]) -> dict[str, Any]:
         "used": total([volume.used for volume in volumes]),
         "at_least": sum(volume.used or 0 for volume in volumes),
         "size": total([volume.size for volume in volumes]),
-        "snapshots": total([volume.snapshots for volume in volumes]),
+        # The snapshot of a helper image is also a hidden snapshot of its parent.
+        "snapshots": total([volume.snapshots for volume in volumes if not (volume.is_helper and volume.has_parent)]),
+        "in_snapshots": total([volume.used if volume.role is Role.SNAPSHOT else volume.in_snapshots for volume in volumes]),
         "age": max((row.age for row in group if row.age is not None), default=None),
-        "note": f"incomplete: {', '.join(gaps)}" if gaps else f"usage of {unknown} is unknown" if unknown else None,
+        "note": next(filter(None, notes), None),
     }
 
 

@@ -7,10 +7,9 @@ from dataclasses import replace
 from typing import Any, Iterator, Optional
 
 import cephfs
-import rados
 
 from . import csi
-from .volume import Volume, unreadable
+from .volume import Role, Volume, unreadable
 
 _ROOT = b"/volumes"
 _DEFAULT_GROUP = b"_nogroup"
@@ -20,14 +19,16 @@ _JOURNAL_NAMESPACE = "csi"
 _MAX_META_BYTES = 1024 * 1024
 
 
-def read_file_system(cluster: Any, name: str, metadata_pool: int) -> Iterator[Volume]:
+def read_file_system(cluster: Any, name: str, metadata_pool: int, default_pool: Optional[str]) -> Iterator[Volume]:
     with _mount(cluster, name) as fs, cluster.open_ioctx2(metadata_pool) as journal:
         journal.set_namespace(_JOURNAL_NAMESPACE)
+        default_pool = _read_pool(fs, _ROOT) or _read_pool(fs, b"/") or default_pool
         for group in _list_directories(fs, _ROOT):
             if group not in _INTERNAL:
-                yield from _read_group(fs, group, journal)
+                yield from _read_group(fs, group, journal, default_pool)
             elif group == _TRASH and (used := _read_number(fs, _ROOT + b"/" + _TRASH, "ceph.dir.rbytes")):
-                yield Volume(_text(_TRASH), used=used, snapshots=0, note="deleted subvolumes that are not purged yet")
+                yield Volume(_text(_TRASH), used=used, snapshots=0, in_snapshots=0, data_pool=default_pool, is_trashed=True,
+                             note="deleted subvolumes that are not purged yet")
 
 
 @contextmanager
@@ -41,10 +42,11 @@ def _mount(cluster: Any, name: str) -> Iterator[Any]:
         fs.shutdown()
 
 
-def _read_group(fs: Any, group: bytes, journal: Any) -> Iterator[Volume]:
+def _read_group(fs: Any, group: bytes, journal: Any, default_pool: Optional[str]) -> Iterator[Volume]:
     prefix = "" if group == _DEFAULT_GROUP else f"{_text(group)}/"
     try:
         entries = _list_directories(fs, b"/".join([_ROOT, group]))
+        default_pool = _read_pool(fs, b"/".join([_ROOT, group])) or default_pool
     except cephfs.Error as error:
         yield unreadable(f"{prefix}*", error)
         return
@@ -52,18 +54,19 @@ def _read_group(fs: Any, group: bytes, journal: Any) -> Iterator[Volume]:
     for entry in entries:
         name = prefix + _text(entry)
         try:
-            yield _read_subvolume(fs, b"/".join([_ROOT, group, entry]), name, journal)
+            yield _read_subvolume(fs, b"/".join([_ROOT, group, entry]), name, journal, default_pool)
         except cephfs.ObjectNotFound:
             pass  # It has been deleted since it was listed.
-        except (cephfs.Error, rados.Error) as error:
+        except Exception as error:
             yield unreadable(name, error)
 
 
-def _read_subvolume(fs: Any, base: bytes, name: str, journal: Any) -> Volume:
+def _read_subvolume(fs: Any, base: bytes, name: str, journal: Any, default_pool: Optional[str]) -> Volume:
     settings, metadata = _read_meta(fs, base)
-    volume = Volume(name, csi.find_owner(name, metadata, journal))
+    identity = csi.identify(name.rpartition("/")[2], metadata, journal)
+    volume = Volume(name, identity.owner, role=identity.role, data_pool=_read_pool(fs, base) or default_pool)
     if settings.get("state") == "snapshot-retained":
-        return replace(volume, snapshots=_count_snapshots(fs, base), note="deleted, but its snapshots are kept")
+        return replace(volume, snapshots=_count_snapshots(fs, base), is_trashed=True, note="deleted, but its snapshots are kept")
 
     # The data is in a subdirectory, except in subvolumes of Ceph 14.2, whose users can write any .meta file.
     path = settings.get("path", "").encode()
@@ -71,12 +74,30 @@ def _read_subvolume(fs: Any, base: bytes, name: str, journal: Any) -> Volume:
         path, settings = base, {}
 
     state = settings.get("state", "complete")
+    snapshots = _count_snapshots(fs, base if settings.get("version") == "2" else path)
+    note = "lower bound: CephFS does not report what only its snapshots hold" if snapshots else None
     return replace(
         volume,
         used=_read_number(fs, path, "ceph.dir.rbytes"),
         size=_read_number(fs, path, "ceph.quota.max_bytes") or None,
-        snapshots=_count_snapshots(fs, base if settings.get("version") == "2" else path),
-        note=None if state == "complete" else f"clone is {state}")
+        snapshots=snapshots,
+        in_snapshots=None if snapshots else 0,
+        data_pool=_read_pool(fs, path) or volume.data_pool,
+        created_at=_read_creation(fs, base) if identity.role is Role.VOLUME else None,
+        note=note if state == "complete" else f"clone is {state}")
+
+
+def _read_creation(fs: Any, path: bytes) -> float:
+    created = fs.statx(path, cephfs.CEPH_STATX_BTIME, cephfs.AT_SYMLINK_NOFOLLOW)["btime"]
+    return float(created.timestamp())
+
+
+def _read_pool(fs: Any, path: bytes) -> Optional[str]:
+    """Returns None for a directory that inherits its layout."""
+    try:
+        return _text(fs.getxattr(path, "ceph.dir.layout.pool"))
+    except (cephfs.NoData, cephfs.ObjectNotFound):
+        return None
 
 
 def _read_meta(fs: Any, base: bytes) -> tuple[dict[str, str], dict[str, str]]:

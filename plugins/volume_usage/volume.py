@@ -2,8 +2,21 @@
 
 import errno
 import time
-from dataclasses import dataclass, field
-from typing import Optional
+import traceback
+from dataclasses import dataclass, field, replace
+from enum import Enum, auto
+from typing import Optional, Union
+
+UUID = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
+
+
+class Role(Enum):
+    """What ceph-csi has created a volume for. SNAPSHOT and TEMPORARY are its helper images."""
+
+    VOLUME = auto()
+    SNAPSHOT = auto()
+    TEMPORARY = auto()
+    OTHER = auto()
 
 
 @dataclass(frozen=True)
@@ -30,10 +43,40 @@ class Volume:
     # Whether reading it failed, as opposed to having no value that can be read.
     has_failed: bool = False
     measured_at: float = field(default_factory=time.time)
+    # The part of `used` that only snapshots hold. If it is unknown, `used` is a lower bound.
+    in_snapshots: Optional[int] = None
+    data_pool: Optional[str] = None
+    role: Role = Role.OTHER
+    is_trashed: bool = False
+    has_parent: bool = False
+    created_at: Optional[float] = None
+    # The addresses of the clients that have the image open.
+    clients: Optional[tuple[str, ...]] = None
+    # Whether the same refresh will report it again with better values.
+    is_provisional: bool = False
+    # The traceback of the failure, for the log.
+    trace: Optional[str] = None
+
+    @property
+    def is_helper(self) -> bool:
+        return self.role in (Role.SNAPSHOT, Role.TEMPORARY)
+
+    @property
+    def is_lower_bound(self) -> bool:
+        return self.used is not None and self.in_snapshots is None and bool(self.snapshots)
+
+
+# A refresh yields volumes, and the cost of each step of a scan, in listed objects.
+Step = Union[Volume, int]
 
 
 def unreadable(name: str, error: Exception) -> Volume:
-    return Volume(name, note=f"cannot be read: {explain(error)}", has_failed=True)
+    return failed(Volume(name), error)
+
+
+def failed(volume: Volume, error: Exception) -> Volume:
+    trace = "".join(traceback.format_exception(type(error), error, error.__traceback__))
+    return replace(volume, note=f"cannot be read: {explain(error)}", has_failed=True, is_provisional=False, trace=trace)
 
 
 def explain(error: Exception) -> str:

@@ -114,10 +114,11 @@ def create(count):
 
 def disk_usage(ioctx, spec, name):
     with rbd.Image(ioctx, name, read_only=True) as image:
-        if not image.features() & rbd.RBD_FEATURE_FAST_DIFF:
-            return None, image.size(), len(list(image.list_snaps()))
+        hidden = sum(snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_TRASH for snapshot in image.list_snaps())
     entries = json.loads(subprocess.check_output(["rbd", "du", "--format", "json", spec]))["images"]
-    return sum(entry["used_size"] for entry in entries), entries[-1]["provisioned_size"], len(entries) - 1
+    # `rbd du` omits hidden snapshots. Each of those that `create_image` leaves has one object that was overwritten later.
+    used = sum(entry["used_size"] for entry in entries) + hidden * 4 * MIB
+    return used, entries[-1]["provisioned_size"], len(entries) - 1 + hidden
 
 
 def expect():

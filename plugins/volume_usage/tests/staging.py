@@ -10,6 +10,7 @@ import shutil
 import subprocess
 import tempfile
 import time
+import unittest
 from pathlib import Path
 
 PLUGIN = Path(__file__).resolve().parents[1]
@@ -24,6 +25,7 @@ mon_warn_on_pool_no_redundancy = false
 mon_allow_pool_delete = true
 paxos_propose_interval = 0.05
 paxos_min_wait = 0.01
+mgr_stats_period = 1
 rbd_default_clone_format = 2
 osd_class_dir = /usr/lib/x86_64-linux-gnu/rados-classes
 """
@@ -32,6 +34,8 @@ KEYS = [
     "auth get-or-create client.mgrp mgr 'allow r' -o sidecar.keyring "
     "mon 'allow r, allow command \"auth get\" with entity prefix client.mgrp-reader.'",
 ]
+
+full_tier = unittest.skipUnless(MGRP and os.environ.get("MGRP_TESTS") == "full", "needs MGRP and MGRP_TESTS=full")
 
 
 def eventually(read, is_done=bool, timeout=180):
@@ -52,7 +56,8 @@ class Cluster:
 
     def start(self):
         shutil.copy(SCRIPT, self.folder)
-        shutil.copy(Path(__file__).with_name("populate.py"), self.folder)
+        for program in ("populate.py", "csi_sequence.py", "large_pool.py"):
+            shutil.copy(Path(__file__).with_name(program), self.folder)
         self.guard = subprocess.Popen([SCRIPT, "guard", self.folder, str(os.getpid())], start_new_session=True,
                                       stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         self.shell(f"GLOBAL_LINES={shlex.quote(CONFIGURATION)} ./{SCRIPT.name} up . 42000 1")
@@ -107,3 +112,18 @@ class Cluster:
         if run.returncode:
             raise AssertionError(f"{command} exited with {run.returncode}: {run.stderr}")
         return run.stdout
+
+
+class ClusterTests(unittest.TestCase):
+    """The tests of a subclass share a cluster of its RELEASE, which its `populate` fills."""
+
+    @classmethod
+    def setUpClass(cls):
+        if not (RELEASES[cls.RELEASE] / "usr/bin/ceph-osd").exists():
+            problem = AssertionError if os.environ.get("CI") == "true" else unittest.SkipTest
+            raise problem(f"Ceph {cls.RELEASE} is not installed in {RELEASES[cls.RELEASE]}")
+        cls.cluster = Cluster(cls.RELEASE)
+        cls.addClassCleanup(cls.cluster.remove)
+        cls.cluster.start()
+        cls.populate()
+        cls.cluster.start_sidecar()

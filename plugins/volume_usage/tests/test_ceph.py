@@ -3,10 +3,9 @@
 import json
 import os
 import signal
-import unittest
 import uuid
 
-from staging import MGRP, RELEASES, Cluster, eventually
+from staging import ClusterTests, eventually, full_tier
 
 COUNT = int(os.environ.get("VOLUMES", 20))
 MIB = 1024 * 1024
@@ -16,20 +15,13 @@ def name_of(number):
     return f"csi-vol-{uuid.UUID(int=number)}"
 
 
-@unittest.skipUnless(MGRP and os.environ.get("MGRP_TESTS") == "full", "needs MGRP and MGRP_TESTS=full")
-class Ceph16Tests(unittest.TestCase):
+@full_tier
+class Ceph16Tests(ClusterTests):
     RELEASE = "16.2"
 
     @classmethod
-    def setUpClass(cls):
-        if not (RELEASES[cls.RELEASE] / "usr/bin/ceph-osd").exists():
-            problem = AssertionError if os.environ.get("CI") == "true" else unittest.SkipTest
-            raise problem(f"Ceph {cls.RELEASE} is not installed in {RELEASES[cls.RELEASE]}")
-        cls.cluster = Cluster(cls.RELEASE)
-        cls.addClassCleanup(cls.cluster.remove)
-        cls.cluster.start()
+    def populate(cls):
         cls.cluster.shell(f"python3 populate.py create {COUNT}")
-        cls.cluster.start_sidecar()
 
     def refresh(self):
         self.cluster.sidecar("volume refresh")
@@ -48,7 +40,24 @@ class Ceph16Tests(unittest.TestCase):
         rows = self.refresh()
         self.assertGreater(len(rows), COUNT)
         self.assertEqual([(4 * MIB, "in the trash")], [(row["used"], row["note"]) for name, row in rows.items() if "@trash-" in name])
-        self.assertEqual(COUNT // 10, sum(row["note"] == "has no fast-diff" for row in rows.values()))
+
+    def test_a_file_system_is_accounted_for_in_its_data_pool(self):
+        rows = self.refresh()
+
+        total, = json.loads(self.cluster.sidecar("volume breakdown --pool cephfs -f json"))
+
+        subvolumes = [row for row in rows.values() if row["kind"] == "cephfs"]
+        self.assertEqual(("fsdata", sum(row["used"] for row in subvolumes)), (total["pool"], total["volumes"] + total["trash"]))
+        self.assertIn("are not measured", total["note"])
+        self.assertEqual(len(subvolumes), len(self.cluster.usage("--pool fsdata --limit 0")))
+
+    def test_a_deleted_subvolume_with_retained_snapshots_comes_last(self):
+        self.cluster.ceph("fs subvolume create cephfs kept")
+        self.cluster.ceph("fs subvolume snapshot create cephfs kept first")
+        self.cluster.ceph("fs subvolume rm cephfs kept --retain-snapshots")
+        self.addCleanup(self.cluster.ceph, "fs subvolume snapshot rm cephfs kept first")
+
+        self.assertEqual("cephfs/kept", list(self.refresh())[-1])
 
     def test_owners_come_from_the_metadata_or_else_the_journal(self):
         rows = self.refresh()
@@ -57,13 +66,14 @@ class Ceph16Tests(unittest.TestCase):
             owners = [[rows[f"{place}/{name_of(number)}"][key] for key in ("namespace", "claim", "pv")] for number in (2, 1)]
             self.assertEqual([["team2", "data-2", "pvc-2"], ["journaled", None, "pvc-1"]], owners)
 
-    def test_an_invalid_object_map_is_not_scanned(self):
-        self.cluster.shell("rbd create late -s 8 --image-feature layering; rbd feature enable late exclusive-lock object-map fast-diff")
+    def test_an_image_with_an_invalid_object_map_is_counted_from_a_listing(self):
+        self.cluster.shell("rbd create late -s 8 --image-feature layering; rbd bench late --io-type write --io-total 4K")
+        self.cluster.shell("rbd feature enable late exclusive-lock object-map fast-diff")
         self.addCleanup(self.cluster.shell, "rbd rm late")
 
         row = self.refresh()["rbd/late"]
 
-        self.assertEqual((None, "needs 'rbd object-map rebuild'"), (row["used"], row["note"]))
+        self.assertEqual((4 * MIB, None), (row["used"], row["note"]))
 
     def test_volumes_that_are_deleted_during_a_refresh_disappear_without_an_error(self):
         self.cluster.sidecar(f"config set mgr mgr/volume_usage/max_rate {COUNT / 5}")
@@ -93,7 +103,7 @@ class Ceph16Tests(unittest.TestCase):
             eventually(lambda: self.cluster.sidecar("health"), lambda health: "cannot be checked" in health)
 
             self.cluster.sidecar("module reload volume_usage")
-            totals = eventually(lambda: self.cluster.usage("--by pool"), lambda totals: totals[0]["note"].startswith("usage of"))
+            totals = eventually(lambda: self.cluster.usage("--by pool"), lambda totals: totals[0]["used"] is not None)
             self.assertEqual([("rbd", True), ("cephfs", False)], [(total["pool"], total["size"] is not None) for total in totals])
         finally:
             os.kill(mds, signal.SIGCONT)

@@ -22,10 +22,13 @@ def rows_of(table):
     return [dict(zip((column["key"] for column in wire["columns"]), row)) for row in wire["rows"]]
 
 
-class ReportTests(unittest.TestCase):
+class SourceTests(unittest.TestCase):
     def setUp(self):
         patch = mock.patch.object(source, "metrics")
         self.metrics = patch.start()
+        self.addCleanup(patch.stop)
+        patch = mock.patch.object(source, "_log")
+        self.log = patch.start()
         self.addCleanup(patch.stop)
 
     def refreshed(self, kind, name, *refreshes):
@@ -41,15 +44,28 @@ class ReportTests(unittest.TestCase):
         result = Source(kind, name, read)
         while remaining:
             result.is_requested = True
-            result.refresh_if_due(300, Pace(lambda: 1e9))
+            result.refresh_if_due(300, Pace(lambda: 1e9), Pace(lambda: 1e9))
             result.join(60)
         return result
 
-    def test_an_image_of_unknown_usage_is_sorted_by_its_size_and_makes_its_total_unknown(self):
+
+class ReportTests(SourceTests):
+    def test_a_provisional_value_does_not_replace_a_measured_one(self):
+        first, bound = Volume("a", used=9), Volume("a", used=2, is_provisional=True)
+
+        self.assertEqual([bound], self.refreshed("rbd", "rbd", [bound, OSError("lost")]).volumes)
+        self.assertEqual([first], self.refreshed("rbd", "rbd", [first], [bound, OSError("lost")]).volumes)
+
+    def test_a_failure_is_logged_once(self):
+        self.refreshed("rbd", "rbd", *[[unreadable("a", IndexError("odd")), OSError("lost")]] * 2)
+
+        self.assertEqual(2, self.log.warning.call_count)
+
+    def test_an_image_of_unknown_usage_displaces_no_known_one_and_makes_its_total_unknown(self):
         volumes = [Volume("small", SHOP, 5, 100, 0), Volume("unknown", SHOP, None, 50, 0), Volume("big", used=70)]
         rows = report.select([self.refreshed("rbd", "rbd", volumes)], None, None)
 
-        self.assertEqual(["big", "unknown"], [row["name"] for row in rows_of(report.largest(rows, 2))])
+        self.assertEqual(["big", "small"], [row["name"] for row in rows_of(report.largest(rows, 2))])
         shop = rows_of(report.totals(rows, "namespace"))[1]
         self.assertEqual(("shop", None, 5, 150), (shop["namespace"], shop["used"], shop["at_least"], shop["size"]))
 

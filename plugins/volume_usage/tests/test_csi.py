@@ -1,0 +1,150 @@
+"""The module with ceph-csi's layouts on real Ceph. MGRP_SEED and STEPS choose the sequence, and PROMETHEUS names that program."""
+
+import json
+import os
+import random
+import re
+import shutil
+import socket
+import subprocess
+import unittest
+from urllib.parse import urlencode
+from urllib.request import ProxyHandler, build_opener
+
+from staging import PLUGIN, ROOT, ClusterTests, eventually, full_tier
+
+SEED = int(os.environ.get("MGRP_SEED", random.randrange(1 << 30)))
+STEPS = int(os.environ.get("STEPS", 66))
+PROMETHEUS = os.environ.get("PROMETHEUS") or shutil.which("prometheus", path=f"{ROOT}/artifacts/tools/prometheus/usr/bin:/usr/bin")
+POOLS = ("kube", "kube-data")
+KEEP_WRITING = """
+import rados, rbd
+with rados.Rados(conffile="") as cluster, cluster.open_ioctx("kube") as ioctx:
+    ioctx.set_namespace("tenant")
+    with rbd.Image(ioctx, "busy") as image:
+        for _ in range(20):
+            image.write(b"x" * 4096, 0)
+            image.flush()
+"""
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        return server.getsockname()[1]
+
+
+@full_tier
+class Csi16Tests(ClusterTests):
+    RELEASE = "16.2"
+
+    @classmethod
+    def populate(cls):
+        print(f"MGRP_SEED={SEED}")
+        cls.expected = json.loads(cls.cluster.shell(f"python3 csi_sequence.py {SEED} {STEPS}"))
+
+    def refresh(self):
+        self.cluster.sidecar("volume refresh")
+        return {row["name"]: row for row in self.cluster.usage("--limit 0 --wait 300")}
+
+    def breakdown(self, pool):
+        return json.loads(self.cluster.sidecar(f"volume breakdown --pool {pool} -f json"))[0]
+
+    def test_each_image_has_the_bytes_that_were_written_and_its_claim(self):
+        def values(rows, keys):
+            return {name: [row[key] for key in keys] for name, row in rows.items()}
+
+        self.maxDiff = None
+        rows, expected = self.refresh(), self.expected["images"]
+
+        keys = ("used", "in_snapshots", "data_pool")
+        self.assertEqual(values(expected, keys), values(rows, keys))
+        # The claim of a deleted clone is gone, so its temporary image has none.
+        owned = {name: row for name, row in expected.items() if "@trash-" not in name}
+        keys = ("namespace", "claim", "pv")
+        self.assertEqual(values(owned, keys), values({name: rows[name] for name in owned}, keys))
+        self.assertEqual(max(row["used"] for row in expected.values()), self.cluster.usage()[0]["used"])
+
+    def test_the_parts_of_each_pool_add_up_to_ceph_df(self):
+        def errors():
+            stored = {pool["name"]: pool["stats"]["stored"] for pool in json.loads(self.cluster.ceph("df -f json"))["pools"]}
+            totals = {pool: self.breakdown(pool) for pool in POOLS}
+            return {pool: abs(sum(total[part] for part in ("volumes", "snapshots", "trash")) / (stored.get(pool) or 1) - 1)
+                    for pool, total in totals.items()}
+
+        self.refresh()
+
+        # Ceph trims deleted snapshots and reports sizes in the background.
+        print("difference from ceph df:", eventually(errors, lambda found: max(found.values()) <= 0.02, timeout=90))
+        by_pool = {total["pool"]: total["used"] for total in self.cluster.usage("--by pool")}
+        for pool in POOLS:
+            self.assertEqual(sum(row["used"] for row in self.expected["images"].values() if row["data_pool"] == pool), by_pool[pool])
+
+    def test_orphans_are_the_volumes_that_the_list_lacks(self):
+        missing, listed = self.expected["volumes"][:2], self.expected["volumes"][2:]
+        items = [{"kind": "PersistentVolume", "spec": {"csi": {"volumeHandle": f"0001-0009-rook-ceph-0000000000000002-{name[-36:]}"}}}
+                 for name in listed]
+        (self.cluster.folder / "pv.json").write_text(json.dumps({"kind": "List", "items": items}))
+        self.refresh()
+
+        rows = json.loads(self.cluster.sidecar("volume orphans -i pv.json -f json"))
+
+        self.assertEqual({name: 0 for name in missing}, {row["name"]: row["clients"] for row in rows})
+        self.assertTrue(all(row["created"] for row in rows))
+
+    def test_a_pool_above_the_limit_is_not_listed_and_the_note_names_the_option(self):
+        self.cluster.sidecar("config set mgr mgr/volume_usage/scan_max_objects 5")
+        self.addCleanup(self.cluster.sidecar, "config rm mgr mgr/volume_usage/scan_max_objects")
+
+        rows = eventually(lambda: list(self.refresh().values()), lambda rows: rows[-1]["used"] is None)
+
+        self.assertIsNotNone(rows[0]["used"])
+        self.assertIn("mgr/volume_usage/scan_max_objects", rows[-1]["note"])
+
+    def test_a_migration_and_a_damaged_image_hide_nothing_else(self):
+        self.cluster.shell("rbd create -s 8 kube/moving; rbd migration prepare kube/moving kube-data/moving")
+        self.addCleanup(self.cluster.shell, "rbd migration abort kube-data/moving; rbd rm kube/moving")
+        header = "rbd_header." + json.loads(self.cluster.shell("rbd create -s 8 kube/damaged; rbd info kube/damaged --format json"))["id"]
+        self.cluster.shell(f"rados -p kube getomapval {header} size size.bin; rados -p kube setomapval {header} size x")
+        self.addCleanup(self.cluster.shell, f"rados -p kube setomapval {header} size < size.bin; rbd rm kube/damaged")
+
+        rows = self.refresh()
+
+        self.assertEqual(["damaged"], [name for name, row in rows.items() if row["used"] is None])
+        self.assertLess(self.expected["images"].keys(), rows.keys())
+        self.assertIn("'damaged' cannot be read", self.cluster.sidecar("module logs volume_usage"))
+
+    @unittest.skipUnless(PROMETHEUS, "needs prometheus")
+    def test_the_query_of_the_readme_gives_the_writes_of_a_claim(self):
+        cluster = self.cluster
+        cluster.shell("rbd create -s 8 kube/tenant/busy --data-pool kube-data --image-feature layering")
+        self.addCleanup(cluster.shell, "rbd rm kube/tenant/busy")
+        for key, value in (("pvc/namespace", "shop"), ("pvc/name", "orders")):
+            cluster.shell(f"rbd image-meta set kube/tenant/busy csi.storage.k8s.io/{key} {value}")
+        (cluster.folder / "write.py").write_text(KEEP_WRITING)
+        ports = [free_port() for _ in range(3)]
+        cluster.ceph("config set mgr mgr/prometheus/rbd_stats_pools kube,kube-data --force")
+        for send, port in zip((cluster.ceph, cluster.sidecar), ports):
+            for option, value in (("server_addr", "127.0.0.1"), ("server_port", port), ("scrape_interval", 2)):
+                send(f"config set mgr mgr/prometheus/{option} {value} --force")
+            send("mgr module enable prometheus")
+        self.refresh()
+        scrape = {"job_name": "ceph", "scrape_interval": "2s", "static_configs": [{"targets": [f"127.0.0.1:{port}" for port in ports[:2]]}]}
+        (cluster.folder / "prometheus.yml").write_text(json.dumps({"scrape_configs": [scrape]}))
+        cluster.hosts.append(subprocess.Popen(
+            [PROMETHEUS, f"--web.listen-address=127.0.0.1:{ports[2]}"], cwd=cluster.folder, stderr=subprocess.DEVNULL))
+        query = re.search(r"```promql\n(.*?)```", (PLUGIN / "README.md").read_text(), re.DOTALL)[1]
+
+        def writers():
+            cluster.shell("python3 write.py")
+            url = f"http://127.0.0.1:{ports[2]}/api/v1/query?{urlencode({'query': query})}"
+            try:
+                with build_opener(ProxyHandler({})).open(url, timeout=30) as reply:
+                    return [series["metric"] for series in json.load(reply)["data"]["result"] if float(series["value"][1]) > 0]
+            except OSError:
+                return []
+
+        self.assertEqual([{"pvc_namespace": "shop", "pvc": "orders"}], eventually(writers, timeout=120))
+
+
+class Csi20Tests(Csi16Tests):
+    RELEASE = "20.2"
