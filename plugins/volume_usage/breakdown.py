@@ -44,7 +44,7 @@ def _account(pools: Pools, pool: str, stored: Optional[int]) -> dict[str, Any]:
         result.update({part: size or None for part, size in parts.items()})
 
     if gaps:
-        notes.insert(0, f"incomplete: {', '.join(gaps)}; see 'ceph volume sources'")
+        notes.insert(0, f"incomplete: {', '.join(gaps)}; the command 'volume sources' shows why")
     elif stored is None:
         notes.insert(0, "Ceph has not reported the pool's size")
     else:
@@ -71,7 +71,9 @@ def _describe_unknown(rows: list[Row]) -> list[str]:
         "the snapshots of {} volume(s) are not measured, and are in the remainder": sum(row.volume.is_lower_bound for row in rows),
         "{} volume(s) could not be read again": sum(row.volume.has_failed and row.volume.used is not None for row in rows),
     }
-    return [text.format(count) for text, count in counts.items() if count]
+    notes = [text.format(count) for text, count in counts.items() if count]
+    unknown = next((row.volume for row in rows if row.volume.used is None and row.volume.note), None)
+    return [*notes, f"for example {unknown.name}: {unknown.note}"] if unknown else notes
 
 
 def _explain(difference: int, kind: str) -> str:

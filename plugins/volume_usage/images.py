@@ -193,7 +193,7 @@ def _scan(cluster: Any, pool: str, images: list[Image], limit: ScanLimit) -> Ite
     except TooManyObjects:
         enough = 2 * max(limit.objects.get(pool, 0), limit.max_objects, 1)
         note = (f"has no valid fast-diff, and pool {pool} has more than {limit.max_objects} objects; to list them, "
-                f"run 'ceph config set mgr mgr/volume_usage/scan_max_objects {enough}'")
+                f"send the commands 'config set mgr mgr/volume_usage/scan_max_objects {enough}' and 'volume refresh'")
         yield from (replace(image.volume, note=note, is_provisional=False) for image in images)
         return
     except Exception as error:

@@ -4,7 +4,7 @@ import errno
 import json
 import re
 from datetime import datetime
-from typing import Any, NamedTuple, Optional
+from typing import Any, NamedTuple, Optional, Union
 
 from mgrp import Column, Table
 from object_format import ErrorResponse
@@ -25,11 +25,12 @@ class PersistentVolumes(NamedTuple):
         return any(uuid in self.uuids for uuid in _UUID.findall(row.volume.name)[-1:])
 
 
-def parse(text: Optional[str]) -> PersistentVolumes:
+def parse(text: Union[str, bytes, None]) -> PersistentVolumes:
+    """The input is bytes if it is not UTF-8. Windows PowerShell redirects output as UTF-16, which `json` recognizes."""
     if not text or not text.strip():
         raise ErrorResponse(f"the input is empty; {_HOW}", -errno.EINVAL)
     try:
-        document = json.loads(text.lstrip("\ufeff"))
+        document = json.loads(text.lstrip("\ufeff") if isinstance(text, str) else text)
     except (ValueError, RecursionError) as error:
         raise ErrorResponse(f"the input is not JSON ({error}); {_HOW}", -errno.EINVAL) from None
     items = document.get("items") if isinstance(document, dict) else None
@@ -63,7 +64,7 @@ def require_match(listed: PersistentVolumes, all_rows: list[Row]) -> None:
         return
     problem = f"none of the {listed.length} PersistentVolumes in the list refers to a volume"
     if gaps := sorted({row.source.name for row in all_rows if row.is_gap}):
-        raise ErrorResponse(f"{problem} that has been read, and {', '.join(gaps)} is incomplete; "
+        raise ErrorResponse(f"{problem} that has been read, and these are incomplete: {', '.join(gaps)}; "
                             "add --wait 60, or see 'ceph volume sources'", -errno.EAGAIN)
     raise ErrorResponse(f"{problem} in this Ceph cluster; check kubectl's context", -errno.EINVAL)
 

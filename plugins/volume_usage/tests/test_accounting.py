@@ -83,6 +83,13 @@ class OrphanTests(SourceTests):
             with self.subTest(text and text[:20]), self.assertRaises(ErrorResponse):
                 orphans.parse(text)
 
+    def test_a_list_that_windows_has_saved_reads_like_a_clean_one(self):
+        text = list_of({"csi": {"volumeHandle": name_of(9)}})
+        for saved in ("\ufeff" + text + "\r\n", text.encode("utf-16")):
+            self.assertEqual(orphans.parse(text), orphans.parse(saved))
+        with self.assertRaises(ErrorResponse):
+            orphans.parse(b"\xff\xfe\xff")
+
     def test_a_foreign_list_is_refused_and_not_confused_with_an_unfinished_refresh(self):
         listed = orphans.parse(list_of({"csi": {"volumeHandle": name_of(9)}}))
         for rows, code in ((self.rows(), errno.EINVAL), (self.rows(OSError("lost")), errno.EAGAIN)):
