@@ -1,10 +1,11 @@
 """Runs with the Python of a Ceph release, for measure.py.
 
     large_pool.py create IMAGES OBJECTS    images with only layering, which share the objects equally
-    large_pool.py latency SECONDS          the median and 99th percentile of a client's writes, in milliseconds
+    large_pool.py latency                  the latency of a client's writes until the file `stop` exists
 """
 
 import json
+import os
 import sys
 import time
 import uuid
@@ -33,14 +34,15 @@ def create(images, objects):
         list(threads.map(lambda number: create_image(ioctx, number, objects // images), range(images)))
 
 
-def latency(seconds):
+def latency():
     times = []
     with cluster.open_ioctx("large") as ioctx:
-        deadline = time.monotonic() + seconds
-        while (started := time.monotonic()) < deadline:
+        while not os.path.exists("stop"):
+            started = time.monotonic()
             ioctx.write_full("probe", b"x" * 4096)
             times.append(1000 * (time.monotonic() - started))
             time.sleep(0.01)
+    os.remove("stop")
     times.sort()
     print(f"median {times[len(times) // 2]:.2f} ms, p99 {times[len(times) * 99 // 100]:.2f} ms")
 

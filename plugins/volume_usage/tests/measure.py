@@ -25,10 +25,13 @@ def count_reads(cluster):
 def measured(cluster, title):
     with ThreadPoolExecutor() as threads:
         before, started = count_reads(cluster), time.monotonic()
-        client = threads.submit(cluster.shell, "python3 large_pool.py latency 20")
-        yield
+        client = threads.submit(cluster.shell, "python3 large_pool.py latency")
+        try:
+            yield
+        finally:
+            (cluster.folder / "stop").touch()
         seconds = time.monotonic() - started
-        print(f"{title}: {seconds:.1f} s; client in the first 20 s: {client.result().strip()}; {count_reads(cluster) - before} OSD reads")
+        print(f"{title}: {seconds:.1f} s; client: {client.result().strip()}; {count_reads(cluster) - before} OSD reads")
 
 
 def measure(cluster):
@@ -39,11 +42,11 @@ def measure(cluster):
     assert [row["used"] for row in rows] == [OBJECTS // IMAGES << 22] * IMAGES, rows[:3]
 
     with measured(cluster, "idle"):
-        pass
+        cluster.shell("sleep 15")
     with measured(cluster, "refresh"):
         cluster.sidecar("volume refresh")
         cluster.usage("--wait 600")
-    print(cluster.sidecar("module info volume_usage"))
+    print("memory of the module:", json.loads(cluster.sidecar("module info volume_usage -f json"))["rss_bytes"] >> 20, "MiB")
     for command in ("volume usage", "volume usage --limit 0", "volume breakdown", "volume sources") * 3:
         started = time.monotonic()
         cluster.sidecar(command)

@@ -3,6 +3,7 @@
     populate.py create COUNT    COUNT images and COUNT subvolumes
     populate.py expect          [used, size, snapshots] by POOL/NAME, from `rbd du` and `fs subvolume info`
     populate.py delete COUNT    deletes the plain volumes among the first COUNT, from the last to the first
+    populate.py write IMAGE     writes the first 8 MiB of an image
 """
 
 import json
@@ -143,4 +144,10 @@ def delete(count):
             subvolume("rm", name_of(number))
 
 
-{"create": create, "expect": expect, "delete": delete}[sys.argv[1]](*map(int, sys.argv[2:]))
+def write(name):
+    with cluster.open_ioctx("rbd") as ioctx, rbd.Image(ioctx, name) as image:
+        image.write(b"x" * 8 * MIB, 0)
+
+
+arguments = [int(argument) if argument.isdigit() else argument for argument in sys.argv[2:]]
+{"create": create, "expect": expect, "delete": delete, "write": write}[sys.argv[1]](*arguments)

@@ -86,7 +86,8 @@ class Cluster:
         if self.root != Path("/"):
             # The .NET runtime may be below /usr too.
             (self.folder / "dotnet").mkdir(exist_ok=True)
-            mounts = 'mount --bind "$1" dotnet; mount --bind "$2/usr" /usr; shift 2; DOTNET_ROOT=$PWD/dotnet exec "$@"'
+            mounts = 'mount --bind "$1" dotnet; mount --bind "$2/usr" /usr; shift 2; '
+            mounts += 'DOTNET_ROOT=$PWD/dotnet PATH=$PATH:$PWD/dotnet exec "$@"'
             command = ["unshare", "-m", "bash", "-ec", mounts, "-", Path(shutil.which("dotnet")).resolve().parent, self.root, *command]
         with open(self.folder / f"host{len(self.hosts)}.out", "w") as output:
             self.hosts.append(subprocess.Popen(

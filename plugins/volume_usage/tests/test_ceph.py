@@ -75,6 +75,18 @@ class Ceph16Tests(ClusterTests):
 
         self.assertEqual((4 * MIB, None), (row["used"], row["note"]))
 
+    def test_striped_images_and_those_of_format_1_are_counted_with_their_snapshots(self):
+        kinds = {"striped": "--image-feature layering --stripe-unit 1M --stripe-count 2", "ancient": "--image-format 1"}
+        for name, options in kinds.items():
+            write = f"python3 populate.py write {name}"
+            self.cluster.shell(f"RBD_FORCE_ALLOW_V1=1 rbd create {name} -s 16 {options}; {write}; rbd snap create {name}@old; {write}")
+            self.addCleanup(self.cluster.shell, f"rbd snap purge {name}; rbd rm {name}")
+
+        rows = self.refresh()
+
+        for row in (rows[f"rbd/{name}"] for name in kinds):
+            self.assertEqual((16 * MIB, 8 * MIB, None), (row["used"], row["in_snapshots"], row["note"]))
+
     def test_volumes_that_are_deleted_during_a_refresh_disappear_without_an_error(self):
         self.cluster.sidecar(f"config set mgr mgr/volume_usage/max_rate {COUNT / 5}")
         self.cluster.sidecar("volume refresh")
