@@ -11,7 +11,7 @@ internal sealed class KeyThrottle(TimeProvider time)
     public const int Burst = 100;
     public const int MaxInProgress = 16;
 
-    // Routes share the module's queue with its commands. The key's other requests wait here, where they delay nobody else.
+    // Routes share the module's queue with its commands. The key's other requests wait here, where they delay no other caller.
     public const int MaxInModule = 2;
 
     private readonly Lock _gate = new();

@@ -23,6 +23,9 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
     /// <summary>The copy that <c>--restore-data</c> restores.</summary>
     public StoreCopy? Fitting => IsDowngrade && Code.Problem is null ? Data.FindReadable(Code) : null;
 
+    /// <summary>That copy is the one from before the last migration. Any other one is older.</summary>
+    public bool HasMigrationCopy => Fitting is { } copy && copy == Data.BeforeMigration;
+
     /// <summary>The copy that replaces the data; null if the code starts on the present data.</summary>
     public StoreCopy? Restored { get; private init; }
 
@@ -67,7 +70,7 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
     public string Describe(DataOrder order) => Restored switch
     {
         { } copy => $"note: the stored data is replaced with its copy ({copy.Describe()})"
-            + (copy == Data.BeforeMigration ? "" : "\nwarning: that copy may be older than the last migration")
+            + (HasMigrationCopy ? "" : "\nwarning: that copy may be older than the last migration")
             + (SkipsCopy && !order.SkipsCopy ? "\nwarning: the partly migrated data is too large to be kept as a copy" : ""),
         _ when IsDowngrade => $"warning: the stored data of version {From} was not converted, and now counts as version {To}",
         _ when order.Restores => NothingRestored,
@@ -76,7 +79,7 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
 
     /// <summary>Below level 0.9, a migration relies on being repeated until it has finished, and may leave other state half done.</summary>
     private bool CanUndo(DataOrder.Kind source) =>
-        source != DataOrder.Kind.Return && Fitting is { } copy && copy == Data.BeforeMigration && Data.Record.Value!.AcceptsUndo
+        source != DataOrder.Kind.Return && HasMigrationCopy && Data.Record.Value!.AcceptsUndo
         && (Data.IsMigrationUnfinished || (source == DataOrder.Kind.Watch && Data.Record.Value.Digest == Data.ComputeDigest()));
 
     private CommandException? FindRefusal(DataOrder order)
@@ -94,7 +97,7 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
         }
 
         var lack = order.Restores ? $"no copy of the data has version {To} or lower, and " : "";
-        var age = Fitting == Data.BeforeMigration ? "" : ", which may be older than the last migration";
+        var age = HasMigrationCopy ? "" : ", which may be older than the last migration";
         var remedy = Fitting is null || order.Source == DataOrder.Kind.Return
             ? "to start that code although it may misread the data, repeat the command with --force"
             : $"repeat the command with --restore-data to restore its copy ({Fitting.Describe()}{age}), "

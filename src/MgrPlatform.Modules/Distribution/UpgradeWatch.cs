@@ -253,7 +253,7 @@ internal sealed partial class UpgradeWatch(
 
         var plugin = changes.PluginOf(module, previous.Sha256);
         var data = await planner.DecideAsync(plugin, new DataOrder(DataOrder.Kind.Watch), stopping);
-        var hasCopy = data.Fitting is { } fitting && fitting == data.Data.BeforeMigration && await IsWholeAsync(module, fitting);
+        var hasCopy = data.HasMigrationCopy && await IsWholeAsync(module, data.Fitting!);
         var leftovers = DescribeLeftovers(entry); // Before the restored code writes keys of its own.
         var isCommitted = data.Refusal is null && (hasCopy || data.Restored is null);
         if (isCommitted)
@@ -267,7 +267,7 @@ internal sealed partial class UpgradeWatch(
             var options = await planner.ReadRollbackOptionsAsync(module, record, stopping);
             var change = new PackageChange(plugin, restored, new(DataOrder.Kind.Watch), options);
             (data, _) = await changes.CommitAsync(change, stopping);
-            hasCopy = data.Fitting is not null && data.Fitting == data.Data.BeforeMigration;
+            hasCopy = data.HasMigrationCopy;
         }
 
         if (!isCommitted || data.Refusal is not null)

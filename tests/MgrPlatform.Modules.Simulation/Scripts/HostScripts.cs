@@ -47,7 +47,9 @@ internal static class HostScripts
         await s.UntilAsync(() => s.Serving?.Code == second, "the start of version 2");
     }
 
-    private static async Task NewerPreviousPackageAsync(Script s)
+    /// <summary>After a downgrade of <c>store_version</c>, a manager that has only the newer, previous package becomes active.</summary>
+    /// <param name="meanwhile">What happens before that manager can fetch the installed package.</param>
+    private static async Task WithNewerPreviousPackageAsync(Script s, Func<Task> meanwhile)
     {
         var (first, second, third) = (s.Version(), s.Version(storeVersion: 2), s.Version());
         var disk = s.Standby.Disk;
@@ -55,24 +57,18 @@ internal static class HostScripts
         await s.InstallAsync(first, second);
         await s.SucceedAsync(new Order.Upgrade(third) { RestoresData = true });
         s.FailOver(isFinal: true);
-        await s.WaitAsync(60);
+        await meanwhile();
         disk.Unfetchable.Clear();
         await s.SettleAsync(third);
     }
 
-    private static async Task ImportOnPreviousPackageAsync(Script s)
+    private static Task NewerPreviousPackageAsync(Script s) => WithNewerPreviousPackageAsync(s, () => s.WaitAsync(60));
+
+    private static Task ImportOnPreviousPackageAsync(Script s) => WithNewerPreviousPackageAsync(s, async () =>
     {
-        var (first, second, third) = (s.Version(), s.Version(storeVersion: 2), s.Version());
-        var disk = s.Standby.Disk;
-        disk.Unfetchable.Add(third.Version);
-        await s.InstallAsync(first, second);
-        await s.SucceedAsync(new Order.Upgrade(third) { RestoresData = true });
-        s.FailOver(isFinal: true);
         await s.WaitAsync(10);
         await s.FailAsync(s.Import(storeVersion: 2), Errno.PermissionDenied);
-        disk.Unfetchable.Clear();
-        await s.SettleAsync(third);
-    }
+    });
 
     private static async Task DroppedPackageAsync(Script s)
     {
