@@ -1,0 +1,38 @@
+import unittest
+from unittest import mock
+
+from test_accounting import image
+from volume_usage import metrics
+
+
+class FakeGauge:
+    def __init__(self):
+        self.series = set()
+
+    def labels(self, **labels):
+        self.series.add(frozenset(labels.items()))
+        return mock.Mock()
+
+    def remove(self, **labels):
+        self.series.discard(frozenset(labels.items()))
+
+
+class SeriesLimitTests(unittest.TestCase):
+    def test_claim_series_give_way_to_the_series_of_volumes(self):
+        gauges = {name: FakeGauge() for name in ("USED", "SIZE", "SNAPSHOTS", "MEASURED", "CLAIM")}
+        volumes = [image(f"csi-vol-{number}", 1, measured_at=1.0) for number in range(10)]
+        with mock.patch.multiple(metrics, _MAX_SERIES=42, _volumes=set(), _claims={}, create=True, **gauges):
+            for volume in volumes[:8]:
+                metrics.publish("rbd", "kube", volume)
+            self.assertEqual(8, len(gauges["CLAIM"].series))
+
+            for volume in volumes:
+                metrics.publish("rbd", "kube", volume)
+                self.assertLessEqual(sum(len(gauge.series) for gauge in gauges.values()), 42)
+            self.assertEqual((10, 2), (len(gauges["USED"].series), len(gauges["CLAIM"].series)))
+
+            for volume in volumes[8:]:
+                metrics.remove("rbd", "kube", volume)
+            for volume in volumes[:8]:
+                metrics.publish("rbd", "kube", volume)
+            self.assertEqual(8, len(gauges["CLAIM"].series))
