@@ -17,6 +17,7 @@ from .site import Site, Size
 
 # The smallest size at which a plan has more than 256 commands, and the callers' crash reports add up to more than 16 MiB.
 _MINIMUM = 320
+_LISTED_PEAKS = 5
 
 
 class _KeepLogs(Exception):
@@ -49,6 +50,8 @@ def _run(name: str, mgrp: Path, size: Size) -> Results:
             steps.run_all(Session(manager, results))
             results.measurements["CPU seconds in all"] = manager.usage.cpu_seconds()
             results.measurements["Peak MiB (PSS)"] = manager.usage.peak_mib
+            for line in manager.usage.describe_peaks(_LISTED_PEAKS):
+                log(f"  peak: {line}")
             if results.failed:
                 raise _KeepLogs
     except Failure as failure:

@@ -41,6 +41,7 @@ class Session:
 
     def step(self, name: str, action: Callable[[], int]) -> None:
         """`action` returns the size of its reply."""
+        self.manager.usage.step = name
         started, used = time.monotonic(), self.manager.usage.cpu_seconds()
         try:
             self.results.completed[name] = action()

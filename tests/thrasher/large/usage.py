@@ -2,6 +2,7 @@
 
 import os
 import threading
+from collections import Counter
 from contextlib import suppress
 from pathlib import Path
 
@@ -11,14 +12,31 @@ _SAMPLE_SECONDS = 0.5
 # utime, stime, cutime and cstime, counted from the field after the program's name.
 _TIME_FIELDS = slice(11, 15)
 _MIB = 1 << 20
+_NAMED_PROCESSES = 4
+_FILES = "message files"
 
 
 class Usage:
     def __init__(self, pid: int) -> None:
-        self.peak_mib = 0.0
+        # The step that is running. The caller sets it.
+        self.step = "start"
+        # The largest sample of each step, in MiB by process.
+        self.peaks: dict[str, Counter[str]] = {}
         self._pid = pid
         self._stopped = threading.Event()
         self._sampling = in_background(self._sample)
+
+    @property
+    def peak_mib(self) -> float:
+        return max((sum(sample.values()) for sample in list(self.peaks.values())), default=0)
+
+    def describe_peaks(self, count: int) -> list[str]:
+        """Names the steps with the most memory, and the largest processes in each."""
+        lines = []
+        for step, sample in sorted(self.peaks.items(), key=lambda item: -sum(item[1].values()))[:count]:
+            largest = ", ".join(f"{name} {mib}" for name, mib in sample.most_common(_NAMED_PROCESSES))
+            lines.append(f"{sum(sample.values())} MiB in '{step}': {largest}")
+        return lines
 
     def cpu_seconds(self) -> float:
         """Includes the processes that have exited."""
@@ -35,8 +53,12 @@ class Usage:
 
     def _sample(self) -> None:
         while not self._stopped.wait(_SAMPLE_SECONDS):
-            processes = sum(read_mib(pid, "smaps_rollup", "Pss") for pid in self._processes())
-            self.peak_mib = max(self.peak_mib, processes + self._files_mib())
+            step = self.step
+            sample = Counter({_FILES: round(self._files_mib())})
+            for pid in self._processes():
+                sample[_read(f"/proc/{pid}/comm").strip()] += round(read_mib(pid, "smaps_rollup", "Pss"))
+            if sum(sample.values()) > sum(self.peaks.get(step, Counter()).values()):
+                self.peaks[step] = sample
 
     def _processes(self) -> list[int]:
         found = [self._pid]
