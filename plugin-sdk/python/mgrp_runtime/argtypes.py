@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import enum
+import sys
+import types
 import typing
 from collections import abc
 
@@ -50,7 +52,7 @@ def parameters(func: "Callable[..., Any]") -> "List[Parameter]":
         inner = inner.__wrapped__
         signature = getattr(inner, "__signature__", None)
     hints = _hints(inner)
-    helps = {name: _help_in(hint) for name, hint in typing.get_type_hints(inner, include_extras=True).items()}
+    helps = {name: _help_in(hint) for name, hint in _hints(inner, include_extras=True).items()}
     if signature is not None:
         return [Parameter(p.name, _resolved(hints.get(p.name, p.annotation), p.empty), p.default is not p.empty,
                           p.kind is not p.KEYWORD_ONLY, helps.get(p.name))
@@ -73,15 +75,31 @@ def accepts(func: "Callable[..., Any]", name: str) -> bool:
     return bool(code.co_flags & 0x08) or name in code.co_varnames[:code.co_argcount + code.co_kwonlyargcount]
 
 
-def _hints(func: "Any") -> "Dict[str, Any]":
+def signature_of(func: "Callable[..., Any]") -> "Any":
+    """Like `inspect.signature`, which from Python 3.14 fails for an annotation that names something undefined."""
+    import inspect
+    if sys.version_info < (3, 14):
+        return inspect.signature(func)
+    import annotationlib
+    return inspect.signature(func, annotation_format=annotationlib.Format.FORWARDREF)
+
+
+def _hints(func: "Any", include_extras: bool = False) -> "Dict[str, Any]":
     try:
-        return typing.get_type_hints(func)
+        return typing.get_type_hints(func, include_extras=include_extras)
+    except NameError:
+        pass  # The hints of the result and of `self` are not needed, and may name a class that is defined later.
+    needed = {name: p.annotation for name, p in signature_of(func).parameters.items()
+              if p.annotation is not p.empty and name not in ("self", "mgr", "_")}
+    try:
+        return typing.get_type_hints(types.SimpleNamespace(__annotations__=needed), func.__globals__, include_extras=include_extras)
     except NameError as e:
         raise TypeError("%s: a type hint could not be resolved: %s" % (func.__qualname__, e)) from None
 
 
 def _help_in(hint: "Any") -> "Optional[Argument]":
     """Searches nested hints too, because Python before 3.11 wraps a hint in Optional if the default is None."""
+    hint = _without_alias(hint)
     return hint if isinstance(hint, Argument) else next(filter(None, map(_help_in, typing.get_args(hint))), None)
 
 
@@ -89,13 +107,29 @@ def _resolved(hint: "Any", empty: "Any") -> "Any":
     return None if hint is empty else hint
 
 
+def _without_alias(hint: "Any") -> "Any":
+    """What a `type` statement of Python 3.12 has defined, with the arguments of a generic alias filled in."""
+    origin = typing.get_origin(hint)
+    if type(hint).__name__ == "TypeAliasType":
+        return _without_alias(hint.__value__)
+    if type(origin).__name__ == "TypeAliasType":
+        given = dict(zip(origin.__type_params__, typing.get_args(hint)))
+        value = origin.__value__
+        variables = getattr(value, "__parameters__", ())
+        return _without_alias(value[tuple(given[variable] for variable in variables)] if variables else given.get(value, value))
+    return hint
+
+
 def without_none(hint: "Any") -> "Tuple[Any, bool]":
-    """Optional[T] as (T, True); anything else as (itself, False)."""
+    """Optional[T] as (T, True); anything else as (itself, False). Aliases are replaced by what they stand for."""
+    hint = _without_alias(hint)
+    if typing.get_origin(hint) is typing.Annotated:  # get_type_hints does not remove one inside an alias.
+        return without_none(typing.get_args(hint)[0])
     if _is_union(hint):
         kinds = [kind for kind in typing.get_args(hint) if kind is not _NONE]
         if len(kinds) != 1:
             raise TypeError("a command argument must have one type, or be Optional of one type; got %s" % hint)
-        return kinds[0], True
+        return without_none(kinds[0])[0], True
     return hint, False
 
 

@@ -9,6 +9,7 @@ import json as jsonlib
 import re
 from typing import Any, Callable, Mapping, Sequence, TypeVar
 
+from .argtypes import signature_of
 from .findings import Findings
 from .handlers import Handler, description
 from .host import current
@@ -186,7 +187,7 @@ def _to_response(result: Any) -> Response:
 
 def _takes_request(method: Callable[..., Any]) -> bool:
     """False if the first parameter is an argument of a command, where a request would count as a flag that is set."""
-    first = next(iter(inspect.signature(method).parameters.values()), None)
+    first = next(iter(signature_of(method).parameters.values()), None)
     if first is None:
         return False
     # The annotation can be a string, so only its text is compared.

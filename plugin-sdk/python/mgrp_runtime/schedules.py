@@ -7,6 +7,7 @@ import threading
 from datetime import datetime, timedelta, timezone as zones
 from typing import Any, Callable, NamedTuple, TypeVar
 
+from .argtypes import signature_of
 from .durations import parse_duration
 from .handlers import Handler, description
 from .host import current
@@ -77,7 +78,7 @@ class _Schedule(Handler):
     kind = "schedule"
 
     def call(self, method: Callable[..., Any], params: dict[str, Any]) -> dict[str, Any]:
-        if inspect.signature(method).parameters:
+        if signature_of(method).parameters:
             previous = None if params.get("previous") is None else _moment(params["previous"])
             method(ScheduleRun(self.key, _moment(params["due"]), previous, params.get("trigger") or "timer", params["cancelled"]))
         else:

@@ -48,7 +48,8 @@ class LostCommands(unittest.TestCase):
 
     def test_each_mistake_is_reported_with_its_cause(self) -> None:
         expected = [
-            "module.py:5: bare is not a command",
+            # Before Python 3.11, a decorator is called on the line of its function.
+            "module.py:%d: bare is not a command" % (5 if sys.version_info >= (3, 11) else 6),
             "module.py:7: the command 'unapplied' .* put '@'",
             "module.py:8: the command 'foreign' .* add 'CLICommand = Own'",
             "module.py:16: the command 'late' .* after the import",
