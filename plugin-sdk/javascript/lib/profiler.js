@@ -11,6 +11,7 @@ const { SampleSet } = require('./sample-set.js');
 
 const CPU_INTERVAL_MS = 5;
 const MIN_SESSION_MS = 1000;
+const FIRST_SESSION_MS = 100; // It is short, so that few samples are lost to an unknown callback.
 const CPU_MAX_DEPTH = 255; // V8's limit.
 const HEAP_INTERVAL_BYTES = 32 * 1024;
 const HEAP_POLL_MS = 50;
@@ -52,6 +53,26 @@ async function stacks(session, request) {
 }
 
 /**
+ * The profiler does not know a loop that V8 has optimized before the session, and counts its time for the caller. For a timer's callback,
+ * that is Node's own code, which otherwise takes almost no time.
+ * @param {import('node:inspector').Profiler.ProfileNode[]} nodes
+ */
+function hasUnknownCallback(nodes) {
+  const hits = (/** @type {typeof nodes} */ some) => some.reduce((sum, node) => sum + (node.hitCount ?? 0), 0);
+  const busy = nodes.filter((node) => node.callFrame.functionName !== '(idle)');
+  return hits(busy.filter((node) => node.callFrame.url === 'node:internal/timers')) > Math.max(1, hits(busy) / 4);
+}
+
+/**
+ * Starting precise coverage makes V8 optimize all code again, now in sight of the profiler. That slows the module for a moment.
+ * @param {Session} session
+ */
+async function discardOptimizedCode(session) {
+  await session.post('Profiler.startPreciseCoverage', {});
+  await session.post('Profiler.stopPreciseCoverage');
+}
+
+/**
  * V8 keeps a node for each distinct call path, and cannot report how many it has. So it samples in sessions that fit in the budget even
  * if every sample has a new path of the greatest depth. A small budget lowers the rate, because each start of a session pauses the module.
  * @type {Collector}
@@ -63,10 +84,15 @@ async function cpu(session, request, wait) {
   const maxResident = process.memoryUsage.rss() + request.max_bytes;
   await session.post('Profiler.enable');
   await session.post('Profiler.setSamplingInterval', { interval: Math.ceil(1000 * sessionMs / perSession) });
-  for (let continues = true; continues && !samples.truncated;) {
+  let recompiles = false;
+  for (let continues = true, ms = FIRST_SESSION_MS; continues && !samples.truncated; ms = sessionMs) {
     await session.post('Profiler.start');
-    continues = await wait(sessionMs);
+    if (recompiles) {
+      await discardOptimizedCode(session);
+    }
+    continues = await wait(ms);
     const { profile } = await session.post('Profiler.stop');
+    recompiles ||= hasUnknownCallback(profile.nodes);
     const nodes = new Map(profile.nodes.map((node) => [node.id, node]));
     const interval = (profile.endTime - profile.startTime) / (profile.samples?.length || 1);
     samples.addTree(

@@ -10,6 +10,7 @@ const ANSWERING = "{ commands: { 'probe who': { desc: 'Who', perm: 'r', handler:
 for (const [title, files, params] of [
   ['index.mjs', { 'index.mjs': `import { defineModule } from 'mgrp'; export default defineModule(${ANSWERING});` }],
   ['index.js as CommonJS', { 'index.js': `module.exports = require('mgrp').defineModule(${ANSWERING});` }],
+  ['the path that require.resolve returns', { 'index.js': `module.exports = require(require.resolve('mgrp')).defineModule(${ANSWERING});` }],
   ['index.cjs', { 'index.cjs': `exports.default = require('mgrp').defineModule(${ANSWERING});` }],
   ['index.js in a folder of ES modules', {
     'package.json': '{ "type": "module" }',
