@@ -37,10 +37,18 @@ class NoClusterAccess(RuntimeError):
     """A feature is unavailable, because it exists only in ceph-mgr, or because it needs a missing package or a real cluster."""
 
 
+def extension_hint(e: BaseException) -> str:
+    """The message for an import that lacks its extension for this Python; otherwise empty. A library's own can be pages long."""
+    if not isinstance(e, ImportError) and not isinstance(e.__cause__, ImportError):
+        return ""
+    from .foreign_extensions import explain_foreign_extension
+    return explain_foreign_extension(e) or ""
+
+
 def describe(e: BaseException) -> str:
     """The exception's type and message; only its type if its `__str__` fails."""
     try:
-        return "%s: %s" % (type(e).__name__, e)
+        return "%s: %s" % (type(e).__name__, extension_hint(e) or e)
     except Exception:
         return type(e).__name__
 

@@ -8,7 +8,7 @@ import os
 import sys
 
 from .databases import MARK
-from .errors import HostError, ProtocolFailure, describe
+from .errors import HostError, ProtocolFailure, describe, extension_hint
 from .import_paths import ceph_directory, find_ceph_imports, keep_forking, read_pth_files
 from .own_files import LIBRARIES_FIRST, OwnFiles
 
@@ -197,7 +197,10 @@ class Plugin:
         if where is not None:
             data["file"], data["line"] = where
         message = "%s: %s" % (type(e).__name__, e)
-        if isinstance(e, ModuleNotFoundError) and e.name:
+        hint = extension_hint(e)
+        if hint:
+            message = "%s: %s" % (type(e).__name__, hint)
+        elif isinstance(e, ModuleNotFoundError) and e.name:
             data["errno"] = -2
             package = e.name.partition(".")[0]
             if getattr(sys.modules.get(package), "__file__", None) == os.path.join(self.path, package + ".py"):
@@ -237,6 +240,8 @@ def trimmed_traceback(e: BaseException) -> str:
     text = describe(e)
     try:
         text = _format_traceback(e)
+        hint = extension_hint(e)
+        text += hint + "\n" if hint else ""
         if "MGRP_SANDBOX" in os.environ:
             from .denials import address_line
             text += address_line(e)

@@ -6,7 +6,8 @@ namespace MgrPlatform.Modules.Packages;
 
 /// <summary>
 /// Finds files in a plugin that were built for another CPU, Python or .NET. Loading the module would not reveal them, because a library may
-/// be imported only when it is needed.
+/// be imported only when it is needed. Python's tagged extensions are not judged: Python ignores those for another version or CPU, and many
+/// libraries work without theirs. The runner explains an import that fails for lack of one.
 /// </summary>
 /// <param name="Python">The interpreter's version; null when the plugin has no use for one.</param>
 internal sealed partial record PackagePlatform(Architecture Processor, Version DotNet, Version? Python)
@@ -19,8 +20,7 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
     {
         var buffer = new byte[HeadLength];
         List<(string File, string Processor)> programs = [];
-        List<(string File, Version? Python)> extensions = [];
-        foreach (var file in files)
+        foreach (var file in files.Where(static file => !TaggedExtension().IsMatch(file)))
         {
             using var stream = File.OpenRead(Path.Combine(folder, file));
             var head = buffer.AsSpan(0, stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
@@ -30,22 +30,10 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
                 programs.Add((file, NameOf(head[ElfMachine] | head[ElfMachine + 1])));
             }
 
-            if (file.EndsWith(".so", StringComparison.Ordinal))
-            {
-                extensions.Add((file, Find(Extension(), file)));
-            }
-
             if (FindWrongVersion(file, head) is { } wrong)
             {
                 return $"'{file}' {wrong}";
             }
-        }
-
-        // A wheel may have an extension once for each of several Pythons. A file without a tag suits all.
-        if (Python is not null && extensions.GroupBy(static extension => ExtensionSuffix().Replace(extension.File, ""))
-            .FirstOrDefault(builds => builds.All(build => build.Python is { } exact && !IsOwnPython(exact)))?.First() is { } other)
-        {
-            return $"'{other.File}' is built for Python {other.Python}, but this host has {Python}";
         }
 
         // A library may bring programs for many platforms, named in any way. It is refused only if none of them fits.
@@ -76,8 +64,6 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
     private static string LibraryOf(string file) =>
         PlatformWord().Replace(Library().Match(file) is { Success: true } library ? library.Value : file, "");
 
-    private bool IsOwnPython(Version version) => (version.Major, version.Minor) == (Python?.Major, Python?.Minor);
-
     private string? FindWrongVersion(string file, ReadOnlySpan<byte> head)
     {
         if (file.EndsWith(".deps.json", StringComparison.Ordinal))
@@ -101,9 +87,6 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
     [GeneratedRegex(@"^((.*/)?node_modules/(@[^/]+/)?|site-packages/)[^/]+/")]
     private static partial Regex Library();
 
-    [GeneratedRegex(@"(\.cpython-[^/]*|\.abi3)?\.so$")]
-    private static partial Regex ExtensionSuffix();
-
     [GeneratedRegex(
         """
         (?<=(^|/)runtimes/)[^/]+ | (?<=(^|/)prebuilds/).*
@@ -118,9 +101,10 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
     [GeneratedRegex(@"\.NETCoreApp,Version=v([0-9]{1,3})\.([0-9]{1,3})")]
     private static partial Regex Framework();
 
-    [GeneratedRegex(@"\.cpython-(3)([0-9]{1,3})[a-z]*-[^/]*\.so$")]
-    private static partial Regex Extension();
+    [GeneratedRegex(@"\.cpython-[^/]*\.so$")]
+    private static partial Regex TaggedExtension();
 
-    [GeneratedRegex(@"^(?:Requires-Python:.*>= ?|Tag: cp)(3)\.?([0-9]{1,3})", RegexOptions.Multiline)]
+    /// <summary>Only a wheel for the stable ABI names its oldest Python in its tag. Any other tag names that of its extensions.</summary>
+    [GeneratedRegex(@"^(?:Requires-Python:.*>= ?|Tag: cp(?=[0-9]+-abi3))(3)\.?([0-9]{1,3})", RegexOptions.Multiline)]
     private static partial Regex OldestPython();
 }

@@ -115,8 +115,9 @@ public sealed class BadPackageTests : IDisposable
 
     [Theory]
     [InlineData("site-packages/a.so", "arm", "is built for arm64, but this host's CPU is x64")]
-    [InlineData("site-packages/a.cpython-312-x86_64-linux-gnu.so", "", "is built for Python 3.12, but this host has 3.11.2")]
-    [InlineData("site-packages/a.cpython-311-x86_64-linux-gnu.so", "", null)]
+    [InlineData("site-packages/a.cpython-312-x86_64-linux-gnu.so", "", null)]
+    [InlineData("site-packages/a.cpython-311-aarch64-linux-gnu.so", "arm", null)]
+    [InlineData("site-packages/a-1.dist-info/WHEEL", "Tag: cp313-cp313-linux_x86_64\n", null)]
     [InlineData("site-packages/a-1.dist-info/METADATA", "Name: a\nRequires-Python: <4,>=3.13\n", "needs Python 3.13 or later")]
     [InlineData("site-packages/a-1.dist-info/WHEEL", "Tag: cp312-abi3-linux_x86_64\n", "needs Python 3.12 or later")]
     [InlineData("site-packages/a-1.dist-info/WHEEL", "Tag: cp39-abi3-linux_x86_64\n", null)]

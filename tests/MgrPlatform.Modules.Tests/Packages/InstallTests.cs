@@ -13,6 +13,21 @@ public sealed class InstallTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task Loading_decides_whether_a_package_needs_an_extension_for_another_Python()
+    {
+        await using var host = await PackageHost.StartAsync();
+        byte[] Package(string version, string more) =>
+            File.ReadAllBytes(TestPackage.Make(host.Test.Folder, version, more: more, file: "fast.cpython-38-x86_64-linux-gnu.so"));
+
+        await host.AskAsync("module install", Package("1.0.0", ""));
+        var refused = await host.SayAsync("module upgrade hello", Package("2.0.0", "from . import fast"));
+
+        Assert.Equal(-Errno.Invalid, refused.Code);
+        Assert.Matches("is built for Python 3.8 .* pack the module again", refused.Status);
+        Assert.Equal("1.0.0", await host.AskAsync("hello"));
+    }
+
+    [Fact]
     public async Task Package_commands_are_idempotent_and_removal_leaves_only_the_kept_level()
     {
         await using var host = await PackageHost.StartAsync();

@@ -27,19 +27,6 @@ public sealed class NativeLibraryTests : IDisposable
         Assert.Equal(isAccepted ? null : $"'{foreign}' is built for x86, but this host's CPU is x64", incompatibility);
     }
 
-    [Theory]
-    [InlineData("a.cpython-311-x86_64-linux-gnu.so", true)]
-    [InlineData("a.abi3.so", true)]
-    [InlineData("a.cpython-310-x86_64-linux-gnu.so", false)]
-    [InlineData("b.cpython-311-x86_64-linux-gnu.so", false)]
-    public void An_extension_for_another_Python_is_accepted_beside_one_that_fits(string other, bool isAccepted)
-    {
-        var incompatibility =
-            FindIncompatibility(("site-packages/p/a.cpython-312-x86_64-linux-gnu.so", X64), ($"site-packages/p/{other}", X64));
-
-        Assert.Equal(isAccepted, incompatibility is null);
-    }
-
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private string? FindIncompatibility(params (string Path, byte Machine)[] programs)

@@ -9,16 +9,17 @@ public static class TestPackage
     /// <param name="ballast">Bytes that do not compress.</param>
     /// <param name="more">Lines at the end of its class.</param>
     /// <param name="fields">More fields of its manifest, as JSON without braces. Its level is the newest by default.</param>
+    /// <param name="file">The name of the file with the ballast.</param>
     /// <returns>The package's path in <paramref name="folder"/>.</returns>
-    public static string Make(string folder, string version, int ballast = 0, string more = "", string fields = "")
+    public static string Make(string folder, string version, int ballast = 0, string more = "", string fields = "", string file = "ballast")
     {
         var source = Directory.CreateTempSubdirectory("mgrp-source-");
         WriteFolder(source.FullName, version, more, fields);
         var plugin = PluginCatalog.Read(Path.Combine(source.FullName, "hello"));
         var noise = new byte[ballast];
         new Random(1).NextBytes(noise);
-        File.WriteAllBytes(Path.Combine(plugin.Folder, "ballast"), noise);
-        var path = PackageWriter.Write(plugin, Directory.GetFiles(plugin.Folder).ToDictionary(file => Path.GetFileName(file)), folder);
+        File.WriteAllBytes(Path.Combine(plugin.Folder, file), noise);
+        var path = PackageWriter.Write(plugin, Directory.GetFiles(plugin.Folder).ToDictionary(own => Path.GetFileName(own)), folder);
         source.Delete(recursive: true);
         return path;
     }
