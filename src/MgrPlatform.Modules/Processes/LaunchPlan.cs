@@ -23,6 +23,9 @@ public sealed record LaunchPlan(
     /// <summary>Null if the runtime has no limit of its own, or one that does not depend on <c>memory_mib</c>.</summary>
     internal HeapLimit? Heap { get; init; }
 
+    /// <summary>What a sandbox must not hide from the interpreter.</summary>
+    internal InterpreterFiles InterpreterFiles { get; init; } = InterpreterFiles.Unknown;
+
     /// <summary>The process may start before this has completed, but must not load the module yet.</summary>
     internal Task Build { get; init; } = Task.CompletedTask;
 

@@ -114,11 +114,12 @@ public sealed class Confinement
         // A directory that does not exist gets no rule, so the module must be reloaded once the disk allows creating it.
         string[] missing = Directory.Exists(data) ? [] : [data];
         var hasNetwork = !Sandbox.Connect.IsEmpty || !Sandbox.Listen.IsEmpty;
-        var network = hasNetwork ? RuntimePaths.Network : [];
+        string[] network = hasNetwork ? [.. RuntimePaths.Network, .. RuntimePaths.CertificatesOf(plan.InterpreterFiles)] : [];
         Files = GrantedFiles.Of([.. Sandbox.Read.Paths, .. Sandbox.Write.Paths, .. network, .. missing]);
         Rules.AllowReading([.. RuntimePaths.System, .. RuntimePaths.CodeOf(Plugin, plan, _options)], mayExecute: true);
-        var openSsl = new OpenSslFiles(environment);
-        Rules.AllowReading([.. RuntimePaths.Settings, .. openSsl.Files, .. network], mayExecute: false);
+        var openSsl = new OpenSslFiles(environment, plan.InterpreterFiles.OpenSsl);
+        var timeZones = RuntimePaths.TimeZonesOf(plan.InterpreterFiles);
+        Rules.AllowReading([.. RuntimePaths.Settings, .. timeZones, .. openSsl.Files, .. network], mayExecute: false);
         Rules.AllowListing(openSsl.Directories);
         Rules.AllowReading(Sandbox.Read.Paths, Sandbox.Programs);
         Rules.AllowWriting([data, "/dev/null", .. Sandbox.Write.Paths], Sandbox.Programs);

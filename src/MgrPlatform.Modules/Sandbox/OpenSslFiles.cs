@@ -19,10 +19,12 @@ internal sealed partial class OpenSslFiles
     private string _includeDirectory = "";
 
     /// <param name="environment">The module's variables.</param>
-    public OpenSslFiles(IReadOnlyDictionary<string, string> environment)
+    /// <param name="directory">The directory of the interpreter's own OpenSSL, if that is known.</param>
+    public OpenSslFiles(IReadOnlyDictionary<string, string> environment, string? directory = null)
     {
         _environment = environment;
-        foreach (var file in DefaultFiles.Prepend(environment.GetValueOrDefault("OPENSSL_CONF", "")))
+        var own = directory is null ? "" : Path.Combine(directory, "openssl.cnf");
+        foreach (var file in (string[])[environment.GetValueOrDefault("OPENSSL_CONF", ""), own, .. DefaultFiles])
         {
             (_section, _includeDirectory) = (DefaultSection, "");
             _variables.Clear();

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
@@ -6,7 +7,7 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Sandbox;
 
 /// <summary>What every sandboxed module may read, because its runtime needs it.</summary>
-internal static class RuntimePaths
+internal static partial class RuntimePaths
 {
     /// <summary>They name files that only a module with a network grant may read.</summary>
     public static string[] CertificateVariables { get; } = ["SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE"];
@@ -57,6 +58,42 @@ internal static class RuntimePaths
         return paths.Distinct().Where(IsOutsideSystem);
     }
 
+    /// <summary>The interpreter's own time zones.</summary>
+    public static string[] TimeZonesOf(InterpreterFiles files) => ExistingOutsideUsr([.. files.TimeZones]);
+
+    /// <summary>
+    /// The interpreter's own CAs, unless <see cref="Network"/> covers them. Each file is granted singly, because private keys may be
+    /// stored next to them.
+    /// </summary>
+    public static IEnumerable<string> CertificatesOf(InterpreterFiles files)
+    {
+        List<string> paths = files.CertificateFile is { } file ? [file] : [];
+        string[] covered = [.. System.Concat(Network).Select(Posix.RealPath).OfType<string>()];
+        if (files.OpenSsl is { } openSsl)
+        {
+            paths.Add(Path.Combine(openSsl, "cert.pem"));
+            var directory = Path.Combine(openSsl, "certs");
+            paths.AddRange(NeedsRule(directory) ? ListHashedCertificates(directory) : []);
+        }
+
+        return paths.Where(path => File.Exists(path) && NeedsRule(path));
+
+        bool NeedsRule(string path) => Posix.RealPath(path) is { } real && !Array.Exists(covered, root => Posix.IsWithin(real, root));
+    }
+
+    /// <summary>In a directory of CAs, OpenSSL opens only the files that are named after the hash of a subject.</summary>
+    private static string[] ListHashedCertificates(string directory)
+    {
+        try
+        {
+            return Array.FindAll(Directory.GetFiles(directory), HashedName().IsMatch);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
     private static bool IsOutsideSystem(string path) => !Array.Exists(System, directory => Posix.IsWithin(path, directory));
 
     /// <summary>Not the whole prefix, which may be a home directory.</summary>
@@ -93,4 +130,7 @@ internal static class RuntimePaths
     }
 
     private static string[] Existing(params string[] paths) => Array.FindAll(paths, Path.Exists);
+
+    [GeneratedRegex(@"/[0-9a-f]{8}\.r?[0-9]+$")]
+    private static partial Regex HashedName();
 }

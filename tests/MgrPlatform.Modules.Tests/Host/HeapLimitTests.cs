@@ -18,6 +18,7 @@ public sealed class HeapLimitTests
         const command = (handler) => ({ desc: 'Test', perm: 'r', handler });
         module.exports = require('mgrp').defineModule({ options: OPTIONS, commands: {
           heap: command(() => process.execArgv[0].split('=')[1]),
+          young: command(() => process.execArgv.slice(1).join()),
           fill: command(() => { for (const kept = [];;) kept.push(new Array(1e5).fill(1.5)); }),
           hoard: command(() => String(Array.from({ length: 20 }, () => 'x'.repeat(1 << 20)).length)),
         } });
@@ -44,6 +45,27 @@ public sealed class HeapLimitTests
 
         Assert.Equal(heapMib, await HeapMibAsync(test));
         Assert.False(await NeedsReloadAsync(test));
+    }
+
+    [Theory]
+    [InlineData("20.0.0", "200", "")]
+    [InlineData("24.0.0", "200", "--max-semi-space-size=16")]
+    [InlineData("24.0.0", "1500", "--max-semi-space-size=32")]
+    [InlineData("24.0.0", "0", "")]
+    public async Task The_young_generation_of_a_newer_node_follows_the_limit(string version, string limit, string expected)
+    {
+        Require.Runtime("node");
+        await using var test = await TestModuleHost.StartAsync((plugins, backend) =>
+        {
+            var shim = Path.Combine(plugins, "node");
+            Install(plugins, backend, $""" "engine": "node", "interpreter": "{shim}" """, "{}");
+            File.WriteAllText(shim, $"#!/bin/sh\nnode -p process.execPath\necho {version}\n");
+            File.SetUnixFileMode(shim, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+            backend.SetOptionAsync(Option, limit, Token).GetAwaiter().GetResult();
+        });
+        await test.UntilRunningAsync("m");
+
+        Assert.Equal(expected, (await test.CallAsync("young")).OutputText);
     }
 
     [Fact]

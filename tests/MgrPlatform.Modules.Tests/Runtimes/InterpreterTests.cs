@@ -40,6 +40,19 @@ public sealed class InterpreterTests : IDisposable
         Assert.Null(FindObstacle("exit 1"));
     }
 
+    [Fact]
+    public void An_interpreter_that_is_upgraded_behind_a_shim_is_asked_again()
+    {
+        var real = Path.Combine(_folder, "real");
+        File.WriteAllText(real, "");
+        Assert.Null(FindObstacle($"echo {real}; echo 3.11.2"));
+
+        File.WriteAllText($"{real}.new", "");
+        File.Move($"{real}.new", real, overwrite: true);
+
+        Assert.Equal(new Version(3, 13, 0), Interpreter.Find(Program, ["-c", $"echo {real}; echo 3.13.0"])?.Version);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private string? FindObstacle(string script) => Interpreter.FindObstacle(Program, ["-c", script], new Version(3, 9), "Python");

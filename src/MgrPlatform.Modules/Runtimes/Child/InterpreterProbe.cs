@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
+using MgrPlatform.Modules.Processes;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 
-/// <summary>The result of running an interpreter once to get its path and version.</summary>
+/// <summary>The result of running an interpreter once to get its path, version and files.</summary>
 /// <param name="Problem">Why <paramref name="Found"/> is null.</param>
 /// <param name="IsTransient">The cause is the state of the host and not the program.</param>
 internal sealed record InterpreterProbe(Interpreter? Found, string Problem = "", bool IsTransient = false)
@@ -46,7 +47,7 @@ internal sealed record InterpreterProbe(Interpreter? Found, string Problem = "",
         var lines = ReadLines(exited.StandardOutput);
         if (lines.Length >= 2 && File.Exists(lines[0]) && Version.TryParse(lines[1], out var version))
         {
-            return new InterpreterProbe(new Interpreter(lines[0], version));
+            return new InterpreterProbe(new Interpreter(lines[0], version, InterpreterFiles.Parse(lines.Skip(2))));
         }
 
         var lastError = ReadLines(exited.StandardError).LastOrDefault(static line => line.Length > 0);

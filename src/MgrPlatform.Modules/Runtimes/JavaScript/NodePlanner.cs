@@ -9,8 +9,29 @@ namespace MgrPlatform.Modules.Runtimes.JavaScript;
 /// <summary>Starts JavaScript modules: the plugin's own node or the host's, with the SDK's runner.</summary>
 internal sealed class NodePlanner(ModuleHostOptions options) : ILaunchPlanner
 {
+    /// <summary>The size of each half of V8's young generation: the default of Node.js 20 and 22, and that of Node.js 24.</summary>
+    private const int MinSemiSpaceMib = 16, MaxSemiSpaceMib = 64;
+
     private static readonly Version Oldest = new(20, 0);
-    public static readonly ImmutableArray<string> Question = ["-p", "process.execPath + '\\n' + process.versions.node"];
+    private static readonly Version FirstWithLargeYoungGeneration = new(23, 0);
+
+    /// <summary>
+    /// Node.js has no function that returns OpenSSL's directory, but a shared OpenSSL contains it as text. The OpenSSL that is built into
+    /// Node.js uses the system's directory. An error after the version leaves only the files unknown.
+    /// </summary>
+    public static readonly ImmutableArray<string> Question =
+    [
+        "-e",
+        """
+        console.log(process.execPath + '\n' + process.versions.node);
+        console.log('certificates=' + process.config.variables.openssl_system_ca_path);
+        const fs = require('fs');
+        const library = /\/.*\/libcrypto\.so[.\d]*$/m.exec(fs.readFileSync('/proc/self/maps', 'utf8'));
+        const code = library ? fs.readFileSync(library[0]) : Buffer.alloc(0);
+        const start = code.indexOf('OPENSSLDIR: "');
+        if (start >= 0) console.log('openssl=' + code.toString('utf8', start, start + 4096).split(/["\0]/)[1]);
+        """,
+    ];
 
     private string Runner => Path.Combine(options.SdkDirectory, "javascript", "runner.mjs");
 
@@ -20,14 +41,30 @@ internal sealed class NodePlanner(ModuleHostOptions options) : ILaunchPlanner
 
     public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken)
     {
-        // A module without a limit needs the option too, because V8's default is at most 4 GiB.
         var heap = start.CurrentHeapLimit();
+        var node = Interpreter.FindTrusted(start, Program(start), Question);
         return Task.FromResult(new LaunchPlan(
-            Interpreter.Untrusted(start) ?? Interpreter.Find(Program(start), Question)?.Path ?? Program(start),
-            [string.Create(CultureInfo.InvariantCulture, $"--max-old-space-size={heap.Bytes >> 20}"), Runner],
+            node?.Path ?? Program(start),
+            [.. HeapOptions(heap, node?.Version), Runner],
             ImmutableDictionary<string, string>.Empty,
             start.Plugin.Manifest?.Entry,
-            CanDumpStacks: false) { Engine = "node", Heap = heap });
+            CanDumpStacks: false) { Engine = "node", Heap = heap, InterpreterFiles = node?.Files ?? InterpreterFiles.Unknown });
+    }
+
+    /// <param name="version">Null if it is not known.</param>
+    private static IEnumerable<string> HeapOptions(HeapLimit heap, Version? version)
+    {
+        // A module without a limit needs the option too, because V8's default is at most 4 GiB.
+        yield return string.Create(CultureInfo.InvariantCulture, $"--max-old-space-size={heap.Bytes >> 20}");
+
+        // The young generation takes up to three semi-spaces, which get the tenth of the limit that the old generation leaves.
+        // Earlier versions keep their default, which is never larger, and is smaller in a small container.
+        if (!heap.IsUnlimited && (version is null || version >= FirstWithLargeYoungGeneration))
+        {
+            var size = Math.Clamp(heap.MemoryMib / 30, MinSemiSpaceMib, MaxSemiSpaceMib);
+            var rounded = 1 << int.Log2(size); // V8 would round it up to a power of two.
+            yield return string.Create(CultureInfo.InvariantCulture, $"--max-semi-space-size={rounded}");
+        }
     }
 
     private string Program(RunnerStart start) => start.Plugin.Manifest?.Interpreter ?? options.Node;

@@ -12,8 +12,25 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
 {
     public const string CephModulesVariable = "MGRP_CEPH_MODULES";
 
+    /// <summary>
+    /// It imports nothing from the working directory, which may be a sandboxed module's. An error after the version leaves only the
+    /// files unknown, as for a Python without OpenSSL.
+    /// </summary>
     public static readonly ImmutableArray<string> Question =
-        ["-c", "import sys; print(sys.executable); print('.'.join(str(n) for n in sys.version_info[:3]))"];
+    [
+        "-c",
+        """
+        import sys
+        print(sys.executable)
+        print('.'.join(str(n) for n in sys.version_info[:3]))
+        sys.path = [path for path in sys.path if path]
+        import os, sysconfig
+        for path in (sysconfig.get_config_var('TZPATH') or '').split(':'):
+            print('zones=' + path)
+        import _ssl
+        print('openssl=' + os.path.dirname(_ssl.get_default_verify_paths()[1]))
+        """,
+    ];
 
     private string Runner => Path.Combine(options.SdkDirectory, "python", "mgrp_runner.py");
 
@@ -29,13 +46,17 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
         return File.Exists(Runner) ? null : $"the Python SDK is not at {Runner}";
     }
 
-    public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken) =>
-        Task.FromResult(new LaunchPlan(
-            Interpreter.Untrusted(start) ?? Interpreter.Find(Program(start.Plugin), Question)?.Path ?? Program(start.Plugin),
+    public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken)
+    {
+        var program = Program(start.Plugin);
+        var python = Interpreter.FindTrusted(start, program, Question);
+        return Task.FromResult(new LaunchPlan(
+            python?.Path ?? program,
             [Runner],
             Variables(),
             start.Plugin.Manifest?.Entry,
-            CanDumpStacks: true) { Engine = "python" });
+            CanDumpStacks: true) { Engine = "python", InterpreterFiles = python?.Files ?? InterpreterFiles.Unknown });
+    }
 
     /// <summary>Null when it is not known. Asking runs the interpreter unconfined, so a package cannot name just any program.</summary>
     public Version? VersionFor(Plugin plugin)

@@ -1,0 +1,77 @@
+using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Runtimes.Python;
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Sandbox;
+
+/// <summary>A sandbox shows the files that the interpreter has reported. A shim reports an installation that the test has made.</summary>
+public sealed class InterpreterFileTests : IDisposable
+{
+    private const string Code = """
+        from mgr_module import CLIReadCommand, MgrModule
+
+        def is_readable(path):
+            try:
+                open(path).close()
+                return True
+            except PermissionError:
+                return False
+
+        class Module(MgrModule):
+            @CLIReadCommand("readable")
+            def readable(self, folder: str, names: str):
+                return 0, " ".join(name for name in names.split() if is_readable(f"{folder}/{name}")), ""
+        """;
+
+    private const string Settings = "ssl/openssl.cnf zones/Europe/Berlin";
+    private const string Certificates = "ssl/cert.pem ssl/certs/0123abcd.0 bundle.pem";
+    private const string All = $"{Settings} {Certificates} ssl/server.key ssl/certs/server.pem ssl/private/ca.key notes";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("mgrp-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData("{}", Settings)]
+    [InlineData("""{"network": {"connect": [443]}}""", $"{Settings} {Certificates}")]
+    public async Task The_configuration_and_data_are_readable_but_not_the_keys_next_to_them(string sandbox, string expected)
+    {
+        ProbeHost.RequireAbi(1);
+        foreach (var path in All.Split(' ').Select(name => Path.Combine(_folder, name)))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            await File.WriteAllTextAsync(path, "", TestContext.Current.CancellationToken);
+        }
+
+        var shim = WriteShim($"openssl={_folder}/ssl", $"zones={_folder}/zones", $"certificates={_folder}/bundle.pem", "zones=/");
+        await using var test = await TestModuleHost.StartAsync(
+            (plugins, backend) =>
+            {
+                TestModuleHost.WriteFile(plugins, "m", "plugin.json", $$"""{"name": "m", "language": "python", "sandbox": {{sandbox}}}""");
+                TestModuleHost.WriteFile(plugins, "m", "module.py", Code);
+                backend.Enable("m");
+            },
+            options => options with { Python = shim });
+        await test.UntilRunningAsync("m");
+
+        Assert.Equal(expected, (await test.CallAsync("readable", ("folder", _folder), ("names", All))).OutputText);
+    }
+
+    [Fact]
+    public void Python_reports_where_OpenSSL_and_the_time_zones_are()
+    {
+        var files = Interpreter.Find("python3", PythonPlanner.Question)!.Files;
+
+        Assert.True(File.Exists($"{files.OpenSsl}/openssl.cnf"), files.OpenSsl);
+        Assert.NotEmpty(files.TimeZones);
+    }
+
+    private string WriteShim(params string[] lines)
+    {
+        var python = Interpreter.Find("python3", PythonPlanner.Question)!;
+        var shim = Path.Combine(_folder, "python");
+        File.WriteAllText(shim, $"#!/bin/sh\nprintf '%s\\n' {python.Path} {python.Version} {string.Join(' ', lines)}\n");
+        File.SetUnixFileMode(shim, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        return shim;
+    }
+}
