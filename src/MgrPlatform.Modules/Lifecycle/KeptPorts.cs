@@ -59,6 +59,7 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
                 throw NotStarted();
             }
 
+            runner.RefreshProcesses(); // The module may just have passed one of its sockets to a new child.
             foreach (var own in _entries.Where(kept => kept.Run == run))
             {
                 // A copy that a forked child has inherited must not keep the module from restarting its server.
@@ -67,7 +68,7 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
             }
 
             CloseUnused(static unused => !unused.Socket.IsListening, "the module has called 'shutdown' on the socket");
-            var entry = _entries.Find(kept => kept.IsUnused && kept.Matches(endPoint)) ?? Open(run, endPoint);
+            var entry = _entries.Find(kept => kept.IsUnused && kept.Matches(endPoint)) ?? Open(endPoint);
             entry.Run = run;
             entry.Runner = runner;
             entry.Delivery = null;
@@ -166,11 +167,12 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
         }
     }
 
-    private Entry Open(ModuleCalls run, IPEndPoint endPoint)
+    private Entry Open(IPEndPoint endPoint)
     {
-        // A socket with the same port could conflict, as 127.0.0.1 does with 0.0.0.0.
+        // A socket with the same port could conflict, as 127.0.0.1 does with 0.0.0.0. Others are left to their deadline, because
+        // /proc does not show a descriptor that is on its way to a child.
         CloseUnused(
-            unused => unused.Run == run || unused.Socket.EndPoint.Port == endPoint.Port || _entries.Count >= MaxSockets,
+            unused => unused.Socket.EndPoint.Port == endPoint.Port || _entries.Count >= MaxSockets,
             $"the module has moved to {endPoint}");
         if (_entries.Count >= MaxSockets)
         {

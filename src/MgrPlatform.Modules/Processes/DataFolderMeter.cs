@@ -3,8 +3,9 @@ using MgrPlatform.Linux;
 
 namespace MgrPlatform.Modules.Processes;
 
-/// <summary>Measures a module's data directory in the background, when the module may have written to it. For one caller.</summary>
-internal sealed class DataFolderMeter(string folder)
+/// <summary>Measures a directory of a module in the background, when the module may have written to it. For one caller.</summary>
+/// <param name="total">Decides how much of the files counts, given the time of the measurement. By default, all of them do.</param>
+internal sealed class DataFolderMeter(string folder, Func<IEnumerable<(string Path, long Bytes)>, TimeSpan, long>? total = null)
 {
     /// <summary>Empty files use up inodes, and take time to count.</summary>
     private const long MinEntrySize = 4096;
@@ -39,31 +40,38 @@ internal sealed class DataFolderMeter(string folder)
         {
             (_cpuAtWalk, _walkedAt) = (usage?.CpuTime, now);
             var deleted = (usage?.DeletedFiles ?? []).Where(file => file.Path.StartsWith(folder + '/', StringComparison.Ordinal));
-            _walk = Task.Run(() => Measure(deleted.Sum(static file => file.Bytes)));
+            _walk = Task.Run(() => Measure(deleted, now));
         }
 
         return hasCompleted ? _size.Bytes : null;
     }
 
-    /// <summary>Does not follow links.</summary>
-    private Size Measure(long deletedBytes)
+    private Size Measure(IEnumerable<UnnamedFile> deleted, TimeSpan now)
     {
-        var size = new Size(deletedBytes, 0);
+        var entries = 0L;
+        var files = Walk(() => entries++).Concat(deleted.Select(static file => (file.Path, file.Bytes)));
+        var bytes = total?.Invoke(files, now) ?? files.Sum(static file => file.Bytes);
+        return new Size(bytes, entries);
+    }
+
+    /// <summary>Does not follow links.</summary>
+    private IEnumerable<(string Path, long Bytes)> Walk(Action onEntry)
+    {
         var directories = new Stack<string>([folder]);
         while (directories.TryPop(out var directory))
         {
             foreach (var path in List(directory))
             {
                 var stat = Posix.TryStat(path);
-                size = new Size(size.Bytes + Math.Max(MinEntrySize, stat?.AllocatedBytes ?? 0), size.Entries + 1);
                 if (stat is { IsDirectory: true })
                 {
                     directories.Push(path);
                 }
+
+                onEntry();
+                yield return (path, Math.Max(MinEntrySize, stat?.AllocatedBytes ?? 0));
             }
         }
-
-        return size;
     }
 
     private static List<string> List(string directory)

@@ -61,11 +61,12 @@ internal sealed class ProcessCensus
     private bool IsListingDue => _completeId == 0 || Stopwatch.GetElapsedTime(_listed) >= ListingInterval;
 
     /// <summary>Returns the same object as before if no process has been started since. Safe from any thread.</summary>
-    public static ProcessCensus Take()
+    /// <param name="isExact">The list must have a process that was started only a moment ago.</param>
+    public static ProcessCensus Take(bool isExact)
     {
         lock (Gate)
         {
-            if (_latest is not null && Stopwatch.GetElapsedTime(_checked) < MinLifetime)
+            if (!isExact && _latest is not null && Stopwatch.GetElapsedTime(_checked) < MinLifetime)
             {
                 return _latest;
             }

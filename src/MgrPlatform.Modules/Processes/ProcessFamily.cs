@@ -37,6 +37,15 @@ internal sealed class ProcessFamily : IDisposable
         }
     }
 
+    /// <summary>Adds the processes that were started since the last measurement.</summary>
+    public void Refresh()
+    {
+        lock (_lock)
+        {
+            FindNewMembers(isExact: true);
+        }
+    }
+
     /// <summary>As of the last measurement.</summary>
     public bool Contains(int processId, long started)
     {
@@ -60,7 +69,7 @@ internal sealed class ProcessFamily : IDisposable
             // Once more after the last activity, because the list of processes may be a moment old.
             if (isActive || _wasActive)
             {
-                FindNewMembers();
+                FindNewMembers(isExact: false);
             }
 
             _wasActive = isActive;
@@ -95,9 +104,9 @@ internal sealed class ProcessFamily : IDisposable
         }
     }
 
-    private void FindNewMembers()
+    private void FindNewMembers(bool isExact)
     {
-        var census = ProcessCensus.Take();
+        var census = ProcessCensus.Take(isExact);
         if (census == _searched || _members.Count == 0)
         {
             return;

@@ -55,6 +55,14 @@ public interface IRunner : IAsyncDisposable
     /// </summary>
     RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters);
 
+    /// <summary>Updates <see cref="Processes"/>, which otherwise lacks those that were started since the last measurement.</summary>
+    internal void RefreshProcesses()
+    {
+    }
+
+    /// <inheritdoc cref="Rpc.MessageFiles.PollLeftovers"/>
+    internal long? PollLeftoverMessages(ProcessUsage? usage, TimeSpan now) => null;
+
     /// <summary>Sends a notification of the protocol; never waits.</summary>
     void Notify(string method, Action<Utf8JsonWriter> writeParameters);
 

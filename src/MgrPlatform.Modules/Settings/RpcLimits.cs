@@ -15,6 +15,12 @@ public sealed record RpcLimits
     /// <summary>The largest file that a runner may send. The host needs about twice as much memory to handle it.</summary>
     public int FileBytes { get; init; } = (int)Math.Min(OutputBuffer.MaxOutputLength, (long)ContainerMemory.Fit(4096) << 19);
 
+    /// <summary>The host reads a runner's file at once, so one that stays for this long counts against <c>data_mib</c>.</summary>
+    internal TimeSpan TransitTime { get; init; } = TimeSpan.FromSeconds(60);
+
+    /// <summary>The bytes of newer files that do not count. A runner may write the next file while the host reads one.</summary>
+    internal long TransitBytes => 2L * FileBytes;
+
     /// <summary>The most JSON tokens in such a file. The parser needs 12 bytes for each, even for a single digit.</summary>
     public int FileTokens { get; init; } = 16_000_000;
 

@@ -74,13 +74,16 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
             var limits = run?.Limits ?? agent.LimitsOf(plugin, agent.Declarations);
             FollowHeapLimit(agent, run, limits);
             var dataExcess = FindDataExcess(agent, run?.Number, limits, run is null ? candidates[0].Usage : usage, now);
-            KillGreedyCandidates(agent, candidates, dataExcess);
+            KillGreedyCandidates(agent, candidates, dataExcess, now);
             if (HasHostStalled(lastWatch: now - elapsed))
             {
                 run?.NoteHostStall();
             }
 
-            var excess = run is null ? null : FindExcess(agent.Name, run.Runner, usage, limits, "", memoryFactor);
+            var excess = run is null
+                ? null
+                : FindExcess(agent.Name, run.Runner, usage, limits, "", memoryFactor)
+                    ?? FindLeftovers(agent, run.Runner, usage, limits, now);
             if (run is not null && (excess ?? dataExcess ?? run.FindFault(env.Options)) is { } fault)
             {
                 agent.Fault(run.Number, fault);
@@ -152,11 +155,26 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
             : null;
     }
 
+    /// <summary>Files in the message directory share the limit with the data. Unlike the data, they are deleted with the run.</summary>
+    private static string? FindLeftovers(ModuleAgent agent, IRunner runner, ProcessUsage? usage, PluginLimits limits, TimeSpan now)
+    {
+        if (limits.DataMib == PluginLimits.Unlimited || runner.PollLeftoverMessages(usage, now) is not { } bytes)
+        {
+            return null;
+        }
+
+        var room = Math.Max(Mebibyte, (limits.DataMib * Mebibyte) - (agent.Account.DataBytes ?? 0));
+        return bytes > room
+            ? $"it left {bytes / Mebibyte} MiB in its message directory; the limit for that and its data is {limits.DataMib} MiB "
+                + Advice(agent.Name, "data_mib")
+            : null;
+    }
+
     private static string Advice(string module, string limit) =>
         $"(limits.{limit}; 'ceph config set mgr mgr/{module}/{limit} N' raises it)";
 
     /// <summary>A run that is still loading has no place in the machine yet, so its end is the failure of its start.</summary>
-    private void KillGreedyCandidates(ModuleAgent agent, ImmutableList<IRunner> candidates, string? dataExcess)
+    private void KillGreedyCandidates(ModuleAgent agent, ImmutableList<IRunner> candidates, string? dataExcess, TimeSpan now)
     {
         if (candidates.Count == 0 || agent.Plugin is not { } plugin)
         {
@@ -167,7 +185,9 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         foreach (var runner in candidates)
         {
             var usage = runner.Usage;
-            if ((FindExcess(agent.Name, runner, usage, limits, " while it was loading") ?? dataExcess) is { } reason)
+            var excess = FindExcess(agent.Name, runner, usage, limits, " while it was loading")
+                ?? FindLeftovers(agent, runner, usage, limits, now);
+            if ((excess ?? dataExcess) is { } reason)
             {
                 runner.Kill(reason);
             }

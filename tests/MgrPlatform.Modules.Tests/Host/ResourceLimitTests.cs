@@ -1,5 +1,7 @@
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
@@ -24,7 +26,7 @@ public sealed class ResourceLimitTests
 
         class Module(MgrModule):
             @CLIWriteCommand('greedy use')
-            def use(self, what: str):
+            def use(self, what: str, folder: str = ''):
                 'Use a resource'
                 hog = f"{sys.executable} -S -c '{HOG}' >/dev/null 2>&1 &"
                 if what == 'background':
@@ -46,6 +48,8 @@ public sealed class ResourceLimitTests
                     fill(open(self.data_dir + '/a/b/big', 'wb'), 8)
                 elif what == 'deleted file':
                     fill(tempfile.TemporaryFile(dir=self.data_dir), 8)
+                elif what == 'message directory':
+                    fill(open(folder + '/leftover', 'wb'), 8)
                 elif what == 'cleanup':
                     os.remove(self.data_dir + '/a/b/big')
                 elif what == 'stray':
@@ -77,6 +81,30 @@ public sealed class ResourceLimitTests
     [Trait("matrix", "full")]
     public Task A_deleted_file_that_is_still_open_counts_as_data() =>
         A_module_over_a_limit_is_restarted_with_the_reason("deleted file", "; its limit is 4 MiB (limits.data_mib;");
+
+    [Fact]
+    public async Task Files_that_stay_in_the_message_directory_count_as_data_and_are_deleted_by_the_restart()
+    {
+        await using var test = await StartAsync(transitTime: TimeSpan.Zero);
+        var folder = Directory.GetDirectories(test.Folder, "greedy.*.messages", SearchOption.AllDirectories).Single();
+
+        await test.CallAsync("greedy use", ("what", "message directory"), ("folder", folder));
+
+        var status = await test.UntilAsync("greedy", static status => status is { Restarts: 1, CurrentRun: 2 }, "restarted");
+        Assert.Contains("its message directory; the limit for that and its data is 4 MiB", status.RestartReason, StringComparison.Ordinal);
+        await Eventually.SeeAsync(() => Directory.Exists(folder), static exists => !exists, "it is deleted", Token);
+    }
+
+    [Fact]
+    public void A_message_in_transit_does_not_count_until_it_is_too_old_or_there_are_too_many()
+    {
+        var leftovers = new LeftoverMessages(new RpcLimits { FileBytes = 100 });
+
+        Assert.Equal(0, leftovers.Count([("a", 100), ("b", 100)], TimeSpan.Zero));
+        Assert.Equal(30, leftovers.Count([("a", 100), ("b", 100), ("c", 30)], TimeSpan.FromSeconds(59)));
+        Assert.Equal(100, leftovers.Count([("a", 100), ("c", 30)], TimeSpan.FromSeconds(60)));
+        Assert.Equal(0, leftovers.Count([("b", 100)], TimeSpan.FromSeconds(61)));
+    }
 
     [Fact]
     public async Task A_mapped_memfd_counts_once_and_only_with_what_it_holds()
@@ -121,16 +149,18 @@ public sealed class ResourceLimitTests
         await Eventually.SeeAsync(() => ProcessTable.Stat(stray), static stat => stat is null or { HasExited: true }, "it exits", Token);
     }
 
-    private static async Task<TestModuleHost> StartAsync()
+    private static async Task<TestModuleHost> StartAsync(TimeSpan? transitTime = null)
     {
-        var test = await TestModuleHost.StartAsync(static (plugins, backend) =>
-        {
-            TestModuleHost.WriteFile(plugins, "greedy", "module.py", Code);
-            TestModuleHost.WriteFile(
-                plugins, "greedy", "plugin.json",
-                """{"name": "greedy", "language": "python", "limits": {"memory_mib": 96, "processes": 4, "data_mib": 4}}""");
-            backend.Enable("greedy");
-        });
+        var test = await TestModuleHost.StartAsync(
+            static (plugins, backend) =>
+            {
+                TestModuleHost.WriteFile(plugins, "greedy", "module.py", Code);
+                TestModuleHost.WriteFile(
+                    plugins, "greedy", "plugin.json",
+                    """{"name": "greedy", "language": "python", "limits": {"memory_mib": 96, "processes": 4, "data_mib": 4}}""");
+                backend.Enable("greedy");
+            },
+            options => transitTime is { } time ? options with { Connection = options.Connection with { TransitTime = time } } : options);
         await test.UntilRunningAsync("greedy");
         await test.UntilAsync("greedy", static status => status is { ResidentBytes: > 0, DataBytes: not null }, "measured");
         return test;

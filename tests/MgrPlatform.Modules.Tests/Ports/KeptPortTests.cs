@@ -32,6 +32,11 @@ public sealed class KeptPortTests
         def start_child():
             return subprocess.Popen(["cat"], stdin=subprocess.PIPE, pass_fds=[held[-1].fileno()])
 
+        def send_away():
+            pair = socket.socketpair()
+            socket.send_fds(pair[0], [b"x"], [held[-1].fileno()])
+            return pair
+
         def backlog():
             # For a listening socket, the field tcpi_sacked of TCP_INFO has the backlog.
             return memoryview(held[-1].getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 32)).cast("I")[7]
@@ -118,15 +123,30 @@ public sealed class KeptPortTests
 
         await ReloadAsync(test);
         Assert.Equal($"{port}", await EvaluateAsync(test, $"take('', {port})"));
+    }
 
-        await EvaluateAsync(test, "held.pop().close(), take('127.0.0.2', 0)");
-        Assert.False(IsOpen(port));
+    [Theory]
+    [InlineData("start_child()", "'127.0.0.2', 0")]
+    [InlineData("start_child()", "'127.0.0.2', PORT")]
+    [InlineData("start_child()", "'127.0.0.1', 0")]
+    [InlineData("send_away()", "'127.0.0.2', 0")]
+    public async Task A_port_that_was_just_passed_on_is_neither_closed_nor_reused_for_the_next_request(string pass, string next)
+    {
+        await using var test = await StartAsync();
+        var port = await TakeAsync(test, 0);
+        var request = next.Replace("PORT", $"{port}", StringComparison.Ordinal);
+
+        await EvaluateAsync(test, $"held.insert(0, {pass}), held.pop().close(), take({request})");
+
+        Assert.True(IsOpen(port));
+        Assert.Equal("False", await EvaluateAsync(test, $"held[-1].getsockname() == ('127.0.0.1', {port})"));
     }
 
     [Theory]
     [Trait("matrix", "full")]
     [InlineData(false, "held.pop().close()")]
     [InlineData(false, "wrap(), held.pop().close()")]
+    [InlineData(false, "held.pop().close(), take('127.0.0.2', 0)")]
     [InlineData(true, "take('127.0.0.2', 0)")]
     public async Task A_port_that_a_running_module_has_left_is_closed(bool reloads, string code)
     {

@@ -74,6 +74,10 @@ internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles 
 
     public void Own(IRunProcess process) => (_process, ProcessId) = (process, process.Id);
 
+    public void RefreshProcesses() => _process?.RefreshProcesses();
+
+    public long? PollLeftoverMessages(ProcessUsage? usage, TimeSpan now) => files.PollLeftovers(usage, now);
+
     /// <summary>Waits for the child's connection and hello.</summary>
     public async Task ConnectAsync(Socket listener, string token, RpcLimits limits, CancellationToken cancellationToken)
     {

@@ -12,6 +12,11 @@ internal interface IRunProcess : IAsyncDisposable
     /// <inheritdoc cref="IRunner.Processes"/>
     IReadOnlyList<int> Processes => [];
 
+    /// <inheritdoc cref="IRunner.RefreshProcesses"/>
+    void RefreshProcesses()
+    {
+    }
+
     /// <summary>Completes with a description of the exit.</summary>
     Task<string> Exited { get; }
 

@@ -104,6 +104,8 @@ internal sealed class OwnProcess : IRunProcess
         return false;
     }
 
+    public void RefreshProcesses() => _family.Refresh();
+
     public void Kill()
     {
         // After the process has exited, its PID may have been reused.

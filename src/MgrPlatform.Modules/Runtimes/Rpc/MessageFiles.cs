@@ -4,6 +4,7 @@ using System.Text.Unicode;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Runner;
@@ -20,6 +21,7 @@ internal sealed class MessageFiles : IDisposable
     private readonly string _diskFolder;
     private readonly RpcLimits _limits;
     private readonly ConcurrentDictionary<string, Action> _unread = new(StringComparer.Ordinal);
+    private readonly DataFolderMeter _meter;
     private volatile bool _isAccepted;
 
     /// <param name="memoryFolder">The run's directory, which the runner can only read.</param>
@@ -29,6 +31,11 @@ internal sealed class MessageFiles : IDisposable
         (_memoryFolder, _diskFolder, _limits) = (memoryFolder, diskFolder, limits);
         var exists = PrivateFolder.TryEnsure(Path.GetDirectoryName(diskFolder)!) && PrivateFolder.TryEnsure(diskFolder);
         RunnerFolder = exists ? diskFolder : null;
+
+        // The host's own files have a limit of their own, and wait for as long as the runner is busy.
+        var leftovers = new LeftoverMessages(limits);
+        _meter = new DataFolderMeter(
+            diskFolder, (files, now) => leftovers.Count(files.Where(file => !_unread.ContainsKey(file.Path)), now));
     }
 
     /// <summary>Where the runner writes its files. Null if the disk was full or read-only when the run started.</summary>
@@ -109,6 +116,10 @@ internal sealed class MessageFiles : IDisposable
             StateFolder.RemoveLeftover(path);
         }
     }
+
+    /// <summary>Measures what the runner has left in its directory, besides messages in transit. Only the host's loop calls it.</summary>
+    /// <returns>The bytes, if a measurement has completed since the last call.</returns>
+    public long? PollLeftovers(ProcessUsage? usage, TimeSpan now) => _meter.Poll(usage, now);
 
     /// <summary>The owner of the run's directory removes the files in it.</summary>
     public void Dispose() => StateFolder.RemoveLeftover(_diskFolder);
