@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace MgrPlatform.TestKit;
 
 /// <summary>Skips a test that needs more than .NET and Python. In CI, <c>.ci/results</c> turns such a skip into a failure.</summary>
@@ -5,6 +7,8 @@ public static class Require
 {
     // xunit reports an exception with this prefix as a skip. The benchmarks use this project too, so it does not reference xunit.
     private const string SkipPrefix = "$XunitDynamicSkip$";
+
+    private static readonly Lazy<bool> IsNodeSupported = new(ProbeNode);
 
     public static void Program(string name)
     {
@@ -18,6 +22,7 @@ public static class Require
         if (runtime == "node")
         {
             Program("node");
+            SkipUnless(IsNodeSupported.Value, "needs Node.js 20 or later");
         }
         else if (runtime == "c")
         {
@@ -28,7 +33,19 @@ public static class Require
 
     public static void TypeScript() => SkipUnless(
         File.Exists(Path.Combine(AppContext.BaseDirectory, "sdk/javascript/vendor/sucrase.js")),
-        "needs TypeScript support, which is built only if npm is installed");
+        "needs TypeScript support, which is built only with npm and Node.js 20.19 or later");
+
+    private static bool ProbeNode()
+    {
+        using var node = Process.Start("node", ["-e", "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)"]);
+        if (!node.WaitForExit(TimeSpan.FromMinutes(1)))
+        {
+            node.Kill();
+            throw new TimeoutException("node did not report its version within a minute");
+        }
+
+        return node.ExitCode == 0;
+    }
 
     private static void SkipUnless(bool isMet, string reason)
     {

@@ -70,7 +70,7 @@ internal sealed class DemoCluster(string directory, DevTerminal terminal)
         }
         else
         {
-            terminal.Print("The TypeScript module is left out, because mgrp was built without npm.");
+            terminal.Print("The TypeScript module is left out, because mgrp was built without TypeScript support.");
         }
 
         _hasDotNetSdk = HasDotNetSdk();

@@ -58,7 +58,7 @@ public sealed class DebuggerTests : IDisposable
     [Fact]
     public async Task A_typescript_breakpoint_is_hit_before_and_after_a_save()
     {
-        Require.Program("node");
+        Require.Runtime("node");
         Require.TypeScript();
         var file = Generate("typescript", "index.ts");
         await using var dev = StartDebugged(["module", "dev"], Folder);

@@ -10,7 +10,7 @@ public sealed class NodeLibrariesTests : IDisposable
     [Fact]
     public async Task A_pnpm_tree_loads_without_its_links_and_keeps_both_versions_of_a_library()
     {
-        Require.Program("node");
+        Require.Runtime("node");
         _plugin.Write("package.json", """{"dependencies": {"a": "1", "@s/b": "1"}, "devDependencies": {"tsc": "1"}}""");
         foreach (var (name, version, needs) in ((string, int, string[])[])[
             ("a", 1, ["c"]), ("@s/b", 1, ["c"]), ("c", 1, ["d"]), ("c", 2, ["d"]), ("d", 1, []), ("tsc", 1, ["d"])])

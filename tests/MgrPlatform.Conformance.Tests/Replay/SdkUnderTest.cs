@@ -41,6 +41,11 @@ internal sealed record SdkUnderTest(
     /// <summary>The interpreter's full path. Without one the test is skipped; in CI, where it must be there, it fails.</summary>
     public string RequireInterpreter()
     {
+        if (Interpreter == "node" && Environment.GetEnvironmentVariable("CI") != "true")
+        {
+            TestKit.Require.Runtime("node");
+        }
+
         var found = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
             .Select(folder => Path.Combine(folder, Interpreter)).FirstOrDefault(File.Exists);
         Assert.SkipWhen(

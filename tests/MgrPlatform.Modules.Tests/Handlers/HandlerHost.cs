@@ -27,7 +27,7 @@ internal sealed class HandlerHost(TestModuleHost test, string module, HandlerHos
     {
         if (engine == "node")
         {
-            Require.Program("node");
+            Require.Runtime("node");
         }
 
         var deadlines = new Deadlines();

@@ -35,7 +35,7 @@ public sealed class RuntimeTests
     [Fact]
     public async Task Without_node_a_module_runs_on_Jint_with_the_same_platform_APIs()
     {
-        Require.Program("node");
+        Require.Runtime("node");
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         await using var server = builder.Build();

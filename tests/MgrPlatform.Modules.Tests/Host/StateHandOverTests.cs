@@ -51,6 +51,11 @@ public sealed class StateHandOverTests
     [MemberData(nameof(Runtimes))]
     public async Task No_update_is_lost_or_repeated_in_reloads_under_load(string file, string fields)
     {
+        if (fields.Contains("node", StringComparison.Ordinal))
+        {
+            Require.Runtime("node");
+        }
+
         await using var test = await StartAsync(file, file == "module.py" ? Counter + HandsOver : Script, fields);
         var reloads = Task.Run(
             async () =>

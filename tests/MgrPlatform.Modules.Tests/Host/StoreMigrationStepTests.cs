@@ -144,6 +144,11 @@ public sealed class StoreMigrationStepTests
 
     private static async Task<TestModuleHost> StartAsync(string language, string fields, string? record, string python = Python)
     {
+        if (fields.Contains("node", StringComparison.Ordinal))
+        {
+            Require.Runtime("node");
+        }
+
         (string Name, string Text)[] files = language switch
         {
             "python" => [("module.py", python)],
