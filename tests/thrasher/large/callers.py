@@ -9,7 +9,7 @@ from .session import Session
 
 _LARGE_REPLY_BYTES = 16 << 20
 _READS = ["balancer status", "crash stat", "fs status", "fs volume ls", "healthcheck history ls", "iostat", "nfs cluster ls",
-          "orch status", "osd pool stats", "pg stat", "progress", "rbd task list", "restful list-keys", "telemetry status"]
+          "orch status", "osd pool stats", "pg stat", "progress", "rbd task list", "telemetry status"]
 
 
 def create_subvolumes(session: Session) -> int:

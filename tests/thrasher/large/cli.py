@@ -5,7 +5,7 @@ import os
 from pathlib import Path
 from typing import Optional
 
-from .. import program
+from .. import program, release
 from ..lifecycle import processes
 from ..lifecycle.runner import log
 from ..waiting import Failure
@@ -26,6 +26,7 @@ class _KeepLogs(Exception):
 
 def _parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="large-cluster", description=__doc__)
+    parser.add_argument("--release", type=int, choices=release.NAMES, default=16, help="the Ceph release (default: 16)")
     parser.add_argument("--osds", type=int, default=2000, help="the number of simulated OSDs (default: 2000)")
     parser.add_argument("--pgs", type=int, default=65536, help="the number of PGs, a power of two (default: 65536)")
     parser.add_argument("--callers", type=int, default=500, help="the number of concurrent callers (default: 500)")
@@ -75,6 +76,7 @@ def _print_measurements(runs: dict[str, Results]) -> None:
 
 def main() -> int:
     arguments = _parse_arguments()
+    release.enter(arguments.release)
     processes.adopt_orphans()
     os.umask(0o022)
     size = Size(arguments.osds, arguments.pgs, arguments.callers)

@@ -6,6 +6,7 @@ import socket
 from pathlib import Path
 from typing import Any, Optional
 
+from .. import release
 from ..admin import Admin, Refused
 from ..lifecycle import processes
 from ..waiting import wait_until_resolved
@@ -20,11 +21,12 @@ TIMEOUT = 300
 _DESCRIBE = "get_command_descriptions"
 _ALWAYS_ON = "balancer crash devicehealth orchestrator pg_autoscaler progress rbd_support status telemetry volumes".split()
 # test_orchestrator is Ceph's mock of an orchestrator. Without one, `orch` and `nfs` refuse almost every command.
-_ENABLED = "iostat nfs restful prometheus insights test_orchestrator".split()
+_ENABLED = "iostat nfs prometheus insights test_orchestrator".split() + {16: ["restful"], 20: []}[release.current()]
 MODULES = _ALWAYS_ON + _ENABLED
 # A reply to each of these shows that a module has started.
-_PROBES = ["balancer status", "crash stat", "orch status", "progress json", "fs volume ls", "restful list-keys", "rbd task list",
+_PROBES = ["balancer status", "crash stat", "orch status", "progress json", "fs volume ls", "rbd task list",
            "nfs cluster ls", "telemetry status", "healthcheck history ls", "osd pool get noautoscale"]
+_PROBES += {16: ["restful list-keys"], 20: []}[release.current()]
 
 
 class Manager:
@@ -38,6 +40,8 @@ class Manager:
         if mgrp:
             self._command[0] = str(site.folder / "ceph-mgr")
             Path(self._command[0]).symlink_to(mgrp)
+            (site.folder / "dotnet").mkdir()
+            self._command = release.with_dotnet(site.folder / "dotnet", *self._command)
 
     def __enter__(self) -> "Manager":
         self.receiver = Receiver()
@@ -105,6 +109,8 @@ class Manager:
             "prometheus/server_port": self.metrics_port,
             # Each request then collects the metrics, and nothing collects them in between.
             "prometheus/cache": "false",
+            # From 18.2 on, the default leaves the daemons' counters to ceph-exporter.
+            "prometheus/exclude_perf_counters": "false",
             "restful/server_addr": "127.0.0.1",
             "restful/server_port": self.restful_port,
             "orchestrator/orchestrator": "test_orchestrator",

@@ -5,7 +5,7 @@ import http.client
 import json
 import ssl
 import statistics
-from contextlib import closing
+from contextlib import closing, suppress
 from functools import partial
 from typing import Any, Optional
 
@@ -30,8 +30,13 @@ def scrape(session: Session) -> int:
     def is_complete(page: bytes) -> bool:
         return page.count(b"\nceph_osd_op_w{") >= osds and b"\nceph_pool_objects_repaired{" in page
 
-    _await_port(session.manager.metrics_port)
-    poll(lambda: is_complete(fetch()), timeout=60, interval=1)
+    def is_ready() -> bool:
+        # The module of 20.2 restarts its server when it first sees its options.
+        with suppress(Wrong):
+            return is_complete(fetch())
+        return False
+
+    poll(is_ready, timeout=120, interval=1)
     costs = []
     for _ in range(_SCRAPES):
         used = session.manager.usage.cpu_seconds()

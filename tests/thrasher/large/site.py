@@ -10,6 +10,7 @@ from functools import partial
 from pathlib import Path
 from typing import Optional
 
+from .. import release
 from ..lifecycle.clusters import DevCluster
 from ..waiting import in_background, wait_until_resolved
 
@@ -75,9 +76,12 @@ class Site(DevCluster):
         # The modules' HTTP clients must reach the local mock directly.
         self.environment["no_proxy"] = "*"
         super()._start()
+        # The monitor would wait for the stopped manager until the beacon grace has passed.
+        self.admin.run("mgr fail x")
         with open(self.conf, "a") as conf:
             conf.write(_REAL_DAEMONS.format(folder=self.folder, classes=next(Path("/usr/lib").glob("*/rados-classes"))))
         self.admin.run("config rm mgr mgr_stats_period")
+        self.admin.run(f"osd require-osd-release {release.NAMES[release.current()]} --yes-i-really-mean-it")
         self._hide_simulated_storage()
         self._start_real_osd()
         self._create_real_storage()

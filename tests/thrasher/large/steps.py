@@ -33,7 +33,8 @@ def run_all(session: Session) -> None:
     step("all callers use the orchestrator", partial(callers.call_across_modules, session))
     step("all callers post a crash", partial(callers.post_crashes, session))
     step("list all crashes", partial(callers.list_crashes, session))
-    servers.Restful(session).run_steps()
+    if "restful" in MODULES:
+        servers.Restful(session).run_steps()
 
     image_id = bounded("creating the images", partial(_create_images, session))
     values = {"image_id": image_id, "spare_osd": str(session.site.size.osds + 1)}

@@ -5,6 +5,7 @@ import subprocess
 from pathlib import Path
 from typing import Union
 
+from .. import release
 from ..admin import Admin
 from ..cluster import Cluster
 from ..topology import Topology
@@ -69,7 +70,7 @@ class DevCluster(Cluster):
 
     def _start(self) -> None:
         self._output = self.folder / "dev.out"
-        command = [str(self._mgrp), "dev", "--dir", str(self.folder), "--mgrs", "1", *self._arguments]
+        command = release.on_host(str(self._mgrp), "dev", "--dir", str(self.folder), "--mgrs", "1", *self._arguments)
         with open(self._output, "w") as output:
             self._process = subprocess.Popen(command, env=self.environment, stdin=subprocess.PIPE, stdout=output, stderr=output, text=True)
         self._cleanup.callback(self._process.wait)
