@@ -9,6 +9,7 @@ namespace MgrPlatform.Plugins;
 internal sealed record CertificatePem(string Chain, string Key)
 {
     private const int MaxFileLength = 1024 * 1024;
+    private const string Ed25519 = "1.3.101.112", Ed448 = "1.3.101.113";
 
     /// <summary>The CAs that must have issued a client's certificate, or null if clients need none.</summary>
     public string? ClientAuthorities { get; init; }
@@ -33,7 +34,9 @@ internal sealed record CertificatePem(string Chain, string Key)
         }
 
         var leaf = certificates.Select(WithKey).FirstOrDefault(static matching => matching is not null)
-            ?? throw new CryptographicException("the private key is encrypted, damaged or does not match the certificate");
+            ?? throw new CryptographicException(certificates.Any(static certificate => certificate.GetKeyAlgorithm() is Ed25519 or Ed448)
+                ? "Ed25519 and Ed448 keys are not supported; use an RSA or ECDSA key"
+                : "the private key is encrypted, damaged or does not match the certificate");
         return SslStreamCertificateContext.Create(leaf, certificates, offline: true);
     }
 

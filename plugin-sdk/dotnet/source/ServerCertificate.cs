@@ -10,11 +10,15 @@ namespace MgrPlatform.Plugins;
 internal sealed class ServerCertificate(
     CertificateFiles files, LastCertificate last, Func<CancellationToken, Task<CertificatePem>> fallback, ILogger log)
 {
+    // A sandbox hides a replaced file until the manager has reloaded the module, which takes a few seconds.
+    private const int UnreportedFailedReads = 2;
+
     // Polling also sees what a file watcher misses: a replaced symbolic link (certbot, Kubernetes) and network file systems.
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
     private volatile Loaded? _current;
     private string _lastProblem = "";
+    private int _failedReads;
 
     /// <summary>The PEM text of the CAs for clients that is in use, or null.</summary>
     public string? ClientAuthorities => _current?.Pem.ClientAuthorities;
@@ -52,10 +56,12 @@ internal sealed class ServerCertificate(
             {
                 ClientAuthorities = files.ClientAuthorities.Length > 0 ? CertificatePem.ReadFile(files.ClientAuthorities) : null,
             };
+            _failedReads = 0;
             UseOrKeepLast(pem);
         }
         catch (IOException error)
         {
+            _failedReads++;
             throw new UnusableSettingsException($"{error.Message}; check {files.Options}, and the file's permissions");
         }
         catch (Exception error) when (error is CryptographicException or NotSupportedException)
@@ -73,7 +79,10 @@ internal sealed class ServerCertificate(
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            WarnOnce(error.Message);
+            if (_failedReads is 0 or > UnreportedFailedReads)
+            {
+                WarnOnce(error.Message);
+            }
         }
     }
 

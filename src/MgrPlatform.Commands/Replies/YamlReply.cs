@@ -62,7 +62,8 @@ public static class YamlReply
             return ScalarStyle.Literal;
         }
 
-        if (IsReadAsText(text))
+        // YAML allows a tab in unquoted text, but PyYAML does not.
+        if (IsReadAsText(text) && !text.Contains('\t', StringComparison.Ordinal))
         {
             return ScalarStyle.Any;
         }

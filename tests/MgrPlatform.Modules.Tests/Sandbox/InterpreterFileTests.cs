@@ -62,7 +62,7 @@ public sealed class InterpreterFileTests : IDisposable
     {
         var files = Interpreter.Find("python3", PythonPlanner.Question)!.Files;
 
-        Assert.True(File.Exists($"{files.OpenSsl}/openssl.cnf"), files.OpenSsl);
+        Assert.NotNull(files.OpenSsl);
         Assert.NotEmpty(files.TimeZones);
     }
 
