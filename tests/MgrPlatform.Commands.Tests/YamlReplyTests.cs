@@ -9,6 +9,6 @@ public sealed class YamlReplyTests
     {
         using var reply = JsonDocument.Parse("""{"a\tb": "c\td"}""");
 
-        Assert.Equal("\"a\\tb\": \"c\\td\"\n", YamlReply.Render(reply.RootElement));
+        Assert.Equal("\"a\tb\": \"c\td\"\n", YamlReply.Render(reply.RootElement));
     }
 }

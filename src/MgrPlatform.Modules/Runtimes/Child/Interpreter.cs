@@ -21,7 +21,7 @@ internal sealed record Interpreter(string Path, Version Version, InterpreterFile
 
     /// <summary>Asks a program for its path and version; null when that fails. Only a success is cached, until the file changes.</summary>
     /// <param name="program">A name, looked up in PATH, or a path.</param>
-    /// <param name="question">Arguments that make it print its path, its version and its <see cref="InterpreterFiles"/>, a line each.</param>
+    /// <param name="question">Arguments that make it print its path, version and <see cref="InterpreterFiles"/>, a line each.</param>
     public static Interpreter? Find(string program, ImmutableArray<string> question) =>
         ProgramPath.Resolve(program) is { } path ? Probe(path, question).Found : null;
 
