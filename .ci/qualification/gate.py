@@ -1,7 +1,7 @@
 """The steps that a release must pass. They have fixed seeds, and none judges a rate or a speed."""
 from dataclasses import replace
 
-from . import dotnet_steps, package_steps
+from . import dotnet_steps, matrix_steps, package_steps
 from .context import Context
 from .step import Group, Row, Selection, Step, Uses
 
@@ -23,6 +23,7 @@ def rows(context: Context) -> list[Row]:
         *package_steps.build_and_check(context, unpack),
         ci_tier(context, unpack),
         *(classes(context, project, unpack) for project in CLASSES),
+        *matrix_steps.rows(context, unpack),
         *upgrades(context, unpack),
         package_steps.sequences(context, unpack),
         *faults(context, unpack),

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from . import ROOT
+from .toolchains import ENVIRONMENTS
 
 TOOLS = ROOT / 'artifacts/tools'
 CEPH18 = Path(os.environ.get('MGRP_CEPH_ROOTS', '/tmp'), 'ceph18').absolute()
@@ -52,6 +53,21 @@ def unpacked(folder: str, package: str, probe: str) -> list[Need]:
     return [Need((f'{TOOLS}/{folder}/{probe}',), commands=((f'{ROOT}/.ci/unpack-deb', package, f'{TOOLS}/{folder}'),))]
 
 
+def micromamba_create(prefix: Path, *packages: str) -> tuple[str, ...]:
+    return ('micromamba', 'create', '-y', '-p', str(prefix), '--override-channels', '-c', 'conda-forge', *packages)
+
+
+def conda_prefix(environment: str) -> Path:
+    """The path has the versions, so that a change of one gets a new directory."""
+    return TOOLS / '-'.join([environment, *ENVIRONMENTS[environment].values()])
+
+
+def conda(environment: str) -> list[Need]:
+    prefix, versions = conda_prefix(environment), ENVIRONMENTS[environment]
+    probes = tuple(f'{prefix}/conda-meta/{package}-{version}[.-]*.json' for package, version in versions.items())
+    return [Need(probes, commands=(micromamba_create(prefix, *map('='.join, versions.items())),))]
+
+
 CEPH16 = debian({
     'ceph-mon': 'ceph-mon',
     'ceph-mgr': 'ceph-mgr',
@@ -68,6 +84,7 @@ CEPH16 = debian({
 ]
 
 C_COMPILER = debian({'gcc': 'cc', 'libc6-dev': '/usr/include/stdio.h'})
+BUSYBOX = debian({'busybox-static': '/var/lib/dpkg/info/busybox-static.md5sums'})
 
 CI = CEPH16 + C_COMPILER + debian({
     'chromium': 'chromium',
@@ -103,7 +120,7 @@ FULL = CI + debian({
 
 # Later kubelets may not support the containerd of Debian 12.
 KUBELET = 'kubernetes-node=1.34'
-INSTALL_KUBELET = ('micromamba', 'create', '-y', '-p', f'{TOOLS}/kubelet', '--override-channels', '-c', 'conda-forge', KUBELET)
+INSTALL_KUBELET = micromamba_create(TOOLS / 'kubelet', KUBELET)
 
 NEEDS: dict[str, list[Need]] = {
     'dotnet': [Need(('dotnet',))],
@@ -111,8 +128,11 @@ NEEDS: dict[str, list[Need]] = {
     'cc': C_COMPILER,
     'clang': debian({'clang': 'clang'}),
     'ip': debian({'iproute2': 'ip'}),
+    'busybox': BUSYBOX,
     'curl': debian({'curl': 'curl'}),
     'jq': debian({'jq': 'jq'}),
+    'shellcheck': debian({'shellcheck': 'shellcheck'}),
+    **{environment: conda(environment) for environment in ENVIRONMENTS},
     'lintian': debian({'lintian': 'lintian'}),
     'rpm': debian({'rpm': 'rpmbuild', 'cpio': 'cpio'}),
     'ci': CI,
@@ -126,7 +146,7 @@ NEEDS: dict[str, list[Need]] = {
     'qemu-arm64': debian({'qemu-system-arm': 'qemu-system-aarch64', 'cpio': 'cpio', 'e2fsprogs': 'mke2fs'}),
     'kernel': [
         *debian({'qemu-system-x86': 'qemu-system-x86_64', 'cpio': 'cpio', 'kmod': 'depmod', 'iproute2': 'ip'}),
-        *debian({'busybox-static': '/var/lib/dpkg/info/busybox-static.md5sums'}),
+        *BUSYBOX,
         *unpacked('kernel', 'linux-image-amd64', 'boot/vmlinuz-*'),
     ],
     'prometheus': [

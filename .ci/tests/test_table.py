@@ -4,7 +4,7 @@ import shutil
 import unittest
 from pathlib import Path
 
-from qualification import ROOT, campaign, checkout, dotnet_steps, gate, suite_steps
+from qualification import ROOT, campaign, checkout, dotnet_steps, gate, suite_steps, toolchains
 from qualification.context import Context
 from qualification.needs import NEEDS
 from qualification.step import Group, Selection, Step
@@ -35,6 +35,20 @@ class TableTests(unittest.TestCase):
     def test_the_gate_upgrades_from_every_release(self) -> None:
         versions = {step.name.split('/')[1] for step in self.gate if step.name.startswith('upgrade/')}
         self.assertEqual(set(checkout.releases()), versions)
+
+    def test_the_compatibility_page_has_the_versions_of_the_matrix(self) -> None:
+        packages = {'Python': 'python', 'Node.js': 'nodejs', 'glibc': 'sysroot_linux-64', 'OpenSSL': 'openssl', 'libstdc++': 'libstdcxx-ng'}
+        page = (ROOT / 'docs/reference/compatibility.md').read_text(encoding='utf-8')
+        section = page.partition('### Tested versions\n')[2].partition('\n#')[0]
+        header, *rows = ([cell.strip(' `') for cell in line.split('|')[1:-2]] for line in section.splitlines() if line.startswith('| '))
+
+        documented = {name: {packages[title]: cell for title, cell in zip(header[1:], cells) if cell} for name, *cells in rows}
+
+        self.assertEqual(toolchains.MATRIX, documented)
+
+    def test_the_gate_has_steps_in_every_environment_of_conda_forge(self) -> None:
+        used = {need for step in self.gate for need in step.needs if Selection([need]).includes(step)}
+        self.assertEqual(set(), set(toolchains.ENVIRONMENTS) - used)
 
     def test_the_classes_of_the_gate_have_full_tier_tests(self) -> None:
         for project, names in gate.CLASSES.items():
