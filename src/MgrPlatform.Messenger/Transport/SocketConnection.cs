@@ -16,7 +16,7 @@ internal sealed class SocketConnection : ConnectionContext
     private static readonly StreamPipeWriterOptions Writing = new(WriteBufferPool.Instance, WriteBuffer, leaveOpen: true);
 
     private readonly Socket _socket;
-    private readonly NetworkStream _stream;
+    private readonly SocketStream _stream;
     private readonly SocketPoller.Registration? _polling;
     private readonly CancellationTokenSource _closed = new();
 
@@ -24,7 +24,7 @@ internal sealed class SocketConnection : ConnectionContext
     public SocketConnection(Socket socket, SocketPoller? poller = null)
     {
         _socket = socket;
-        _stream = new NetworkStream(socket, ownsSocket: true);
+        _stream = new SocketStream(socket);
         LocalEndPoint = socket.LocalEndPoint;
         RemoteEndPoint = socket.RemoteEndPoint;
         _polling = poller?.Register(socket);
