@@ -200,6 +200,6 @@ internal sealed class MessageFiles : IDisposable
         }
 
         LoneSurrogates.Replace(json);
-        return JsonDocument.Parse(json.AsMemory()).RootElement; // It is not disposed, because the value outlives this call.
+        return LargeJson.Parse(json).RootElement; // It is not disposed, because the value outlives this call.
     }
 }

@@ -239,7 +239,7 @@ public sealed class RpcConnection : IAsyncDisposable
         JsonDocument document;
         try
         {
-            document = JsonDocument.Parse(json.AsMemory());
+            document = LargeJson.Parse(json);
         }
         catch (JsonException) when (DeepMessage.Read(json) is { } deep)
         {
