@@ -89,6 +89,9 @@ def _skip_pgs_in_scrape(cls: Any) -> None:
 def apply(cls: Any) -> None:
     """Call this with the module's class, after it is imported. It changes no `MgrModule` that is from the SDK's mgr_module."""
     _skip_pgs_in_scrape(cls)
+    if host_module.current().is_ceph_module and host_module.current().module == "balancer":
+        from . import balancer_pgs
+        balancer_pgs.apply(cls)
     base = getattr(sys.modules.get("mgr_module"), "MgrModule", None)
     sdk = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
     if base is None or base.__init__.__code__.co_filename.startswith(sdk):
