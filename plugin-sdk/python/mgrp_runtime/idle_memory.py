@@ -14,24 +14,36 @@ LARGE_BYTES = 16 * 1024 * 1024
 
 IDLE_SECONDS = 30.0
 
-_lock = threading.Lock()
+_TRIMMED_BYTES = 1024 * 1024
+_SOON_SECONDS = 1.0
+
+_lock = threading.Condition()
 _pending: dict[Hashable, tuple[float, Callable[[], object]]] = {}
 _is_waiting = False
 
 
-def release_later(key: Hashable, release: Callable[[], object]) -> None:
-    """Calls `release` and then `trim` after IDLE_SECONDS. Another call with the same key starts the wait again."""
+def release_later(key: Hashable, release: Callable[[], object], seconds: float = IDLE_SECONDS) -> None:
+    """Calls `release` and then `trim` after a wait. Another call with the same key starts the wait again."""
     global _is_waiting
     with _lock:
-        _pending[key] = (time.monotonic() + IDLE_SECONDS, release)
+        _pending[key] = (time.monotonic() + seconds, release)
+        _lock.notify()
         if not _is_waiting:
-            threading.Thread(target=_run, name="mgr.release", daemon=True).start()
+            try:
+                threading.Thread(target=_run, name="mgr.release", daemon=True).start()
+            except RuntimeError:
+                return  # The module is at its limit of threads. The next call tries again.
             _is_waiting = True
 
 
-def trim_later() -> None:
-    """For a large value that the module owns, and has probably dropped by then."""
-    release_later(None, lambda: None)
+def note_value(size: int) -> None:
+    """For a value that the module has received or sent, and will probably drop. `size` is that of its JSON text.
+
+    Unlike in ceph-mgr, other modules cannot reuse the freed memory, so it is returned as soon as a burst has ended.
+    """
+    if size >= _TRIMMED_BYTES:
+        release_later("burst", lambda: None, _SOON_SECONDS)
+        release_later("idle", lambda: None)
 
 
 def trim() -> None:
@@ -61,5 +73,5 @@ def _run() -> None:
                 _is_waiting = False
                 return
             earliest = min(deadline for deadline, _ in _pending.values())
-        time.sleep(max(0.0, earliest - time.monotonic()))
+            _lock.wait(earliest - time.monotonic())
         release_due(time.monotonic())

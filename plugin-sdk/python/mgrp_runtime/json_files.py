@@ -32,8 +32,7 @@ def read_json(path: str) -> Any:
             with collector_paused(size):
                 return _decoder.decode(file.read()) if size <= _SLICE else _SlicedParser(file, _SLICE).parse()
         finally:
-            if size >= idle_memory.LARGE_BYTES:
-                idle_memory.trim_later()
+            idle_memory.note_value(size)
 
 
 @contextlib.contextmanager

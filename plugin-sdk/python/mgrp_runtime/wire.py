@@ -12,7 +12,7 @@ import sys
 import threading
 from _thread import allocate_lock
 
-from . import attribution, message_files
+from . import attribution, idle_memory, message_files
 from .errors import CALL_FAILED, PARSE_ERROR, HostError
 from .kept_sockets import KeptSockets
 from .tables import json_default
@@ -141,6 +141,7 @@ class Connection:
 
     def _line(self, head: bytes, value: bytes, subject: str) -> bytes:
         """`head` ends in the middle of the value's name, which gets a suffix if the value goes into a file."""
+        idle_memory.note_value(len(value))
         if len(value) + _HEAD_BYTES <= self.message_bytes:
             return b'{"jsonrpc":"2.0",%s":%s}' % (head, value)
         if self.message_dir is None:
@@ -216,6 +217,7 @@ class Connection:
         return data
 
     def _dispatch(self, line: bytes) -> None:
+        idle_memory.note_value(len(line))
         try:
             message = decode(line.decode())
         except (ValueError, RecursionError) as e:

@@ -202,6 +202,14 @@ class LargeDocumentsTest(unittest.TestCase):
             get(Documents(Host().request, shared=True))
         release_later.assert_not_called()
 
+    def test_the_memory_of_a_burst_is_returned_without_waiting_for_an_idle_document(self):
+        trimmed = threading.Event()
+        get(self.documents)
+        with mock.patch.object(idle_memory, "trim", trimmed.set), mock.patch.object(idle_memory, "_SOON_SECONDS", 0):
+            idle_memory.note_value(2 << 20)
+            self.assertTrue(trimmed.wait(idle_memory.IDLE_SECONDS / 2))
+        self.assertEqual(self.alive(), 1)
+
 
 def _seconds(call):
     begin = time.perf_counter()
