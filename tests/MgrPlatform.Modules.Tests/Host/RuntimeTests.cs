@@ -95,6 +95,7 @@ public sealed class RuntimeTests
             backend.Enable(names);
         });
         await Task.WhenAll(names.Select(test.UntilRunningAsync));
+        Assert.SkipUnless(test.Module("two").IsShared, "the shared process needs libpython");
 
         var process = Assert.Single(names.Select(name => test.Module(name).ProcessId).Distinct());
         Assert.Equal("mgrp-shared\n", await File.ReadAllTextAsync($"/proc/{process}/comm", Token));
@@ -141,6 +142,7 @@ public sealed class RuntimeTests
             backend.Enable("forks");
         });
         await test.UntilRunningAsync("forks");
+        Assert.SkipUnless(test.Module("forks").IsShared, "the shared process needs libpython");
         var process = test.Module("forks").ProcessId;
 
         Assert.Equal("{-15}", await AskAsync(test, "forks"));
