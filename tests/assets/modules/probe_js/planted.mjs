@@ -27,7 +27,10 @@ export function planted(fault) {
     hotFunction();
   }
   if (fault === 'leak') {
-    leakingFunction();
+    // V8 does not inline a call with several targets. An inlined function's memory would count for this one.
+    for (const step of [leakingFunction, Date.now]) {
+      step();
+    }
     return new Array(25_000).fill(total).length;
   }
   if (fault === 'branch') {
