@@ -9,13 +9,12 @@ from .suite_steps import BUILD_TYPESCRIPT
 
 
 def rows(context: Context, unpack: Step) -> list[Step]:
-    environments = ['matrix/old-system', 'matrix/oldest']
-    old_system = ['tests/assets/toolchains/old-system.sh', *map(str, [context.mgrp, *map(conda_prefix, environments)])]
+    old_system = ['tests/assets/toolchains/old-system.sh', str(context.mgrp), str(conda_prefix('matrix/old-system'))]
     build = ['tests/assets/toolchains/optional-parts.sh', str(conda_prefix('matrix/build'))]
     return [
         *interpreters(context, 'matrix/oldest', unpack),
         *interpreters(context, 'matrix/newest', unpack),
-        Step('matrix/old-system', old_system, 10, [*environments, 'busybox', 'curl', 'ip'], [unpack]),
+        Step('matrix/old-system', old_system, 10, ['matrix/old-system', 'busybox', 'curl', 'ip'], [unpack]),
         Step('matrix/build', build, 10, ['matrix/build', 'node'], uses=Uses.BUILD),
         # Without ShellCheck, actionlint would silently leave out the workflows' scripts.
         Step('workflows', [str(conda_prefix('workflows') / 'bin/actionlint')], 5, ['workflows', 'shellcheck']),

@@ -19,6 +19,7 @@ _PATH_RULE, _PORT_RULE = 1, 2
 _SET_NO_NEW_PRIVS, _SET_PTRACER = 38, 0x59616D61
 _SET_FILTER, _ALLOW_SPECULATION, _NEW_LISTENER = 1, 4, 8
 _CAPABILITY_VERSION = 0x20080522
+_O_PATH = getattr(os, "O_PATH", 0o10000000)  # A Python that was built with old headers lacks the constant.
 
 _libc = ctypes.CDLL(None, use_errno=True)
 _syscall, _prctl, _capget, _capset = _libc.syscall, _libc.prctl, _libc.capget, _libc.capset
@@ -76,7 +77,7 @@ class Sandbox:
 
     def _grant_path(self, path: str, rights: int) -> None:
         try:
-            target = os.open(path, os.O_PATH)
+            target = os.open(path, _O_PATH)
         except OSError:
             return
         try:

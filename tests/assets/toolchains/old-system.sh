@@ -1,27 +1,26 @@
 #!/bin/bash
-# old-system.sh MGRP LIBRARIES PYTHON: an unprivileged user runs a dev cluster in a root directory with the glibc, libstdc++ and OpenSSL
-# of LIBRARIES, and the Python of PYTHON. Both are environments of conda-forge. It needs root for the namespaces.
+# old-system.sh MGRP PREFIX: an unprivileged user runs a dev cluster in a root directory with the glibc, libstdc++, OpenSSL and Python
+# of PREFIX, an environment of conda-forge. It needs root for the namespaces.
 # shellcheck source=../packaging/steps.sh
 . "$(dirname "$0")/../packaging/steps.sh"
 installation=$(dirname "$(realpath "$1")")
-libraries=$(realpath "$2")
-python=$(realpath "$3")
+prefix=$(realpath "$2")
 
 if [ $$ != 1 ]; then
   work=$(mktemp -d /tmp/mgrp-old-system-XXXXXX)
   trap 'rmdir "$work"' EXIT
-  unshare --mount --net --pid --mount-proc --fork --kill-child "$0" "$1" "$2" "$3" "$work"
+  unshare --mount --net --pid --mount-proc --fork --kill-child "$0" "$1" "$2" "$work"
   exit
 fi
 
 step "the root directory"
 umask 022
 ip link set lo up
-mount -t tmpfs -o mode=755 none "$4"
-cd "$4"
-mkdir -p root/{dev,etc,proc,usr/bin,opt/mgrp,home/user} "root$python"
-cp -a "$libraries"/*-conda-linux-gnu/sysroot/lib64/. root/usr/lib64
-cp -L "$libraries"/lib/{libssl.so.1.1,libcrypto.so.1.1,libstdc++.so.6,libgcc_s.so.1} root/usr/lib64
+mount -t tmpfs -o mode=755 none "$3"
+cd "$3"
+mkdir -p root/{dev,etc,proc,usr/bin,opt/mgrp,home/user} "root$prefix"
+cp -a "$prefix"/*-conda-linux-gnu/sysroot/lib64/. root/usr/lib64
+cp -L "$prefix"/lib/{libssl.so.1.1,libcrypto.so.1.1,libstdc++.so.6,libgcc_s.so.1} root/usr/lib64
 # mgrp starts modules through /bin/sh. This one is linked statically.
 cp /bin/busybox root/usr/bin/sh
 ln -s usr/{bin,lib64} root
@@ -31,11 +30,11 @@ chmod 1777 root/tmp root/dev/shm
 chown 1000:1000 root/home/user
 echo '127.0.0.1 localhost' > root/etc/hosts
 mount -t proc none root/proc
-mount --bind -o ro "$python" "root$python"
+mount --bind -o ro "$prefix" "root$prefix"
 mount --bind -o ro "$installation" root/opt/mgrp
 install /dev/stdin mgrp <<SCRIPT
 #!/bin/sh
-exec env -i HOME=/home/user PATH='$python/bin' '$(command -v unshare)' --root='$PWD/root' --wd=/home/user --setuid=1000 --setgid=1000 \\
+exec env -i HOME=/home/user PATH='$prefix/bin' '$(command -v unshare)' --root='$PWD/root' --wd=/home/user --setuid=1000 --setgid=1000 \\
   /opt/mgrp/mgrp "\$@"
 SCRIPT
 trap '[ $? = 0 ] || tail -n 25 dev.log >&2' EXIT
