@@ -1,5 +1,5 @@
 """The long and random steps, in the order in which one job runs them."""
-from . import dotnet_steps, package_steps, suite_steps
+from . import dotnet_steps, gate, package_steps, suite_steps
 from .context import Context
 from .needs import CEPH18, CEPH20, TOOLS
 from .step import Row, Step, Uses
@@ -24,6 +24,8 @@ def rows(context: Context) -> list[Row]:
         *verdicts(context, unpack),
         *incidents(context, unpack),
         *transitions(context, unpack),
+        *(gate.large_cluster(f'large-cluster/{release}', unpack, release=release, osds=2000, pgs=65536, callers=500, minutes=90)
+          for release in (16, 20)),
     ]
 
 

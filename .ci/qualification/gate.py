@@ -27,9 +27,15 @@ def rows(context: Context) -> list[Row]:
         *upgrades(context, unpack),
         package_steps.sequences(context, unpack),
         *faults(context, unpack),
-        # It reports CPU time and memory, and keeps both CPUs busy.
-        Step('large-cluster', ['tests/thrasher/large-cluster'], 40, ['ceph16'], [unpack], uses=Uses.MACHINE),
+        large_cluster('large-cluster', unpack, release=20, osds=700, pgs=16384, callers=320, minutes=40),
     ]
+
+
+def large_cluster(name: str, unpack: Step, *, release: int, osds: int, pgs: int, callers: int, minutes: int) -> Step:
+    """It runs alone, because it reports CPU time and memory, and keeps both CPUs busy."""
+    command = ['tests/thrasher/large-cluster', *f'--release {release} --osds {osds} --pgs {pgs} --callers {callers}'.split()]
+    needs = ['ceph16', 'ceph20', 'dashboard20'] if release == 20 else ['ceph16']
+    return Step(name, command, minutes, needs, [unpack], uses=Uses.MACHINE)
 
 
 def ci_tier(context: Context, unpack: Step) -> Step:

@@ -142,6 +142,7 @@ NEEDS: dict[str, list[Need]] = {
     'ceph18': chroot('trixie', CEPH18),
     'ceph20': chroot('forky', CEPH20),
     'ceph-test': [Need((f'{CEPH20}/usr/bin/ceph_test_rados',), commands=((CHROOT_SCRIPT, 'tests', str(CEPH20)),))],
+    'dashboard20': [Need((f'{CEPH20}/usr/share/ceph/mgr-rook/mgr_module.py',), commands=((CHROOT_SCRIPT, 'rook', str(CEPH20)),))],
     'kubelet': [Need(('kubelet',), commands=(INSTALL_KUBELET,))],
     'qemu-arm64': debian({'qemu-system-arm': 'qemu-system-aarch64', 'cpio': 'cpio', 'e2fsprogs': 'mke2fs'}),
     'kernel': [

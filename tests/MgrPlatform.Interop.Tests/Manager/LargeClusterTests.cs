@@ -4,7 +4,7 @@ using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Interop.Tests.Manager;
 
-/// <summary>The smallest case of <c>tests/thrasher/large-cluster</c>. The gate runs the full size, with ceph-mgr as the control.</summary>
+/// <summary>The smallest case of <c>tests/thrasher/large-cluster</c>. The gate runs a larger one, and compares with ceph-mgr.</summary>
 public sealed class LargeClusterTests
 {
     [Fact]

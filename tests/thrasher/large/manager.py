@@ -4,7 +4,7 @@ import json
 import shutil
 import socket
 from pathlib import Path
-from typing import Any, Optional
+from typing import Any, NamedTuple, Optional
 
 from .. import release
 from ..admin import Admin, Refused
@@ -15,51 +15,92 @@ from .receiver import Receiver
 from .site import Site
 from .usage import Usage, read_mib
 
-NAME = "mgr.y"
+# The dev cluster has had mgr.x.
+_FIRST, _STANDBY = "y", "z"
 # It only ends a wait for a manager that hangs. The check judges no speed.
 TIMEOUT = 300
 _DESCRIBE = "get_command_descriptions"
 _ALWAYS_ON = "balancer crash devicehealth orchestrator pg_autoscaler progress rbd_support status telemetry volumes".split()
 # test_orchestrator is Ceph's mock of an orchestrator. Without one, `orch` and `nfs` refuse almost every command.
-_ENABLED = "iostat nfs prometheus insights test_orchestrator".split() + {16: ["restful"], 20: []}[release.current()]
+_ENABLED = "iostat nfs prometheus insights test_orchestrator".split()
+_ENABLED += {16: ["restful"], 20: ["dashboard", "snap_schedule", "stats"]}[release.current()]
 MODULES = _ALWAYS_ON + _ENABLED
+# The dashboard imports this module, which stays disabled.
+_IMPORTED = ["smb"] if "dashboard" in MODULES else []
 # A reply to each of these shows that a module has started.
 _PROBES = ["balancer status", "crash stat", "orch status", "progress json", "fs volume ls", "rbd task list",
            "nfs cluster ls", "telemetry status", "healthcheck history ls", "osd pool get noautoscale"]
-_PROBES += {16: ["restful list-keys"], 20: []}[release.current()]
+_PROBES += {16: ["restful list-keys"], 20: ["dashboard get-jwt-token-ttl", "fs perf stats"]}[release.current()]
+
+
+class Ports(NamedTuple):
+    """Each field has the name of a module."""
+
+    prometheus: int
+    restful: int
+    dashboard: int
 
 
 class Manager:
-    """A context manager. Without `mgrp`, it runs ceph-mgr."""
+    """A context manager for the active manager and its standby. Without `mgrp`, it runs ceph-mgr."""
 
     def __init__(self, site: Site, mgrp: Optional[Path]) -> None:
         self.site = site
         self.is_mgrp = mgrp is not None
-        self.metrics_port, self.restful_port = _free_ports(2)
-        self._command = ["/usr/bin/ceph-mgr", "-f", "-n", NAME, "-c", str(site.conf)]
+        self._active = _FIRST
+        self._usages: dict[str, Usage] = {}
+        self._ports: dict[str, Ports] = {}
+        self._cpu_seconds_of_killed = 0.0
+        self._program = ["/usr/bin/ceph-mgr"]
         if mgrp:
-            self._command[0] = str(site.folder / "ceph-mgr")
-            Path(self._command[0]).symlink_to(mgrp)
+            (site.folder / "ceph-mgr").symlink_to(mgrp)
             (site.folder / "dotnet").mkdir()
-            self._command = release.with_dotnet(site.folder / "dotnet", *self._command)
+            self._program = release.with_dotnet(site.folder / "dotnet", str(site.folder / "ceph-mgr"))
 
     def __enter__(self) -> "Manager":
+        self.site.copy_modules(MODULES + _IMPORTED)
         self.receiver = Receiver()
-        self.site.copy_modules(MODULES)
         self._configure()
-        # The profile does not let `restful` run `pg dump`.
-        self.site.create_key(NAME, "mon 'allow profile mgr, allow r' osd 'allow *' mds 'allow *'")
-        self.site.daemons.start(NAME, self._command)
-        self.usage = Usage(self.site.daemons.pids()[NAME])
+        self._start(_FIRST)
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.usage.stop()
+        for usage in self._usages.values():
+            usage.stop()
         self.site.daemons.close()
         processes.kill_modules()
-        for folder in self.usage.shared_folders():
-            shutil.rmtree(folder, ignore_errors=True)
+        for usage in self._usages.values():
+            for folder in usage.shared_folders():
+                shutil.rmtree(folder, ignore_errors=True)
         self.receiver.close()
+
+    @property
+    def usage(self) -> Usage:
+        return self._usages[self._active]
+
+    @property
+    def ports(self) -> Ports:
+        return self._ports[self._active]
+
+    def cpu_seconds(self) -> float:
+        return self._cpu_seconds_of_killed + self.usage.cpu_seconds()
+
+    def largest_usage(self) -> Usage:
+        """Each manager has its own host or container, so their memory does not add up."""
+        return max(self._usages.values(), key=lambda usage: usage.peak_mib)
+
+    def start_standby(self) -> None:
+        self._start(_STANDBY)
+        wait_until_resolved(lambda: None if self.site.admin.query("mgr stat")["num_standby"] else "there is no standby")
+
+    def fail_over(self) -> None:
+        self._cpu_seconds_of_killed = self.usage.cpu_seconds()
+        self.usage.stop()
+        self._usages[_STANDBY].step = self.usage.step
+        self.site.daemons.kill(f"mgr.{_FIRST}")
+        self._active = _STANDBY
+        self.site.admin.run(f"mgr fail {_FIRST}")
+        self.await_ready()
 
     def await_ready(self) -> None:
         connection = self.site.connect()
@@ -74,6 +115,8 @@ class Manager:
             known = _prefixes(self.admin.send({"prefix": _DESCRIBE}))
             if unknown := {*self.described(), *_PROBES} - known:
                 return f"the monitors do not know {sorted(unknown)}"
+            if release.current() > 16 and ".mgr" not in self.site.admin.query("osd pool ls"):
+                return "the modules have not created the pool .mgr"
             try:
                 self.admin.run("test_orchestrator load_data", inventory)
                 for probe in _PROBES:
@@ -100,24 +143,36 @@ class Manager:
     def set_option(self, name: str, value: object) -> None:
         self.site.admin.send({"prefix": "config set", "who": "mgr", "name": name, "value": str(value), "force": True})
 
+    def _start(self, identifier: str) -> None:
+        name = f"mgr.{identifier}"
+        self._ports[identifier] = Ports(*_free_ports(len(Ports._fields)))
+        for module, port in self._ports[identifier]._asdict().items():
+            self.set_option(f"mgr/{module}/{identifier}/server_port", port)
+        # The profile does not let `restful` run `pg dump`.
+        self.site.create_key(name, "mon 'allow profile mgr, allow r' osd 'allow *' mds 'allow *'")
+        self.site.daemons.start(name, [*self._program, "-f", "-n", name, "-c", str(self.site.conf)])
+        self._usages[identifier] = Usage(self.site.daemons.pids()[name])
+
     def _configure(self) -> None:
         """Runs before the manager starts, so that no module ever uses its default address."""
         options = {
             "telemetry/url": f"{self.receiver.url}/report",
             "telemetry/device_url": f"{self.receiver.url}/device",
             "prometheus/server_addr": "127.0.0.1",
-            "prometheus/server_port": self.metrics_port,
             # Each request then collects the metrics, and nothing collects them in between.
             "prometheus/cache": "false",
             # From 18.2 on, the default leaves the daemons' counters to ceph-exporter.
             "prometheus/exclude_perf_counters": "false",
             "restful/server_addr": "127.0.0.1",
-            "restful/server_port": self.restful_port,
+            "dashboard/server_addr": "127.0.0.1",
+            "dashboard/ssl": "false",
+            "dashboard/GRAFANA_API_URL": self.receiver.url,
+            "dashboard/PROMETHEUS_API_HOST": self.receiver.url,
+            "dashboard/ALERTMANAGER_API_HOST": self.receiver.url,
             "orchestrator/orchestrator": "test_orchestrator",
             # These two would start their work at a different moment in each run.
             "balancer/active": "false",
             "devicehealth/enable_monitoring": "false",
-            "balancer/upmap_max_optimizations": 500,
             "balancer/upmap_max_deviation": 1,
             "balancer/crush_compat_max_iterations": 1,
             "balancer/crush_compat_metrics": "pgs",
@@ -126,6 +181,8 @@ class Manager:
             self.set_option(f"mgr/{name}", value)
         # The balancer's only iteration must not be discarded for moving too much.
         self.set_option("target_max_misplaced_ratio", 1)
+        # The health summary must not depend on how long a step has taken.
+        self.set_option("mon_pg_stuck_threshold", 3600)
         for module in _ENABLED:
             self.site.admin.send({"prefix": "mgr module enable", "module": module, "force": "--force"})
 

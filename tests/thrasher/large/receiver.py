@@ -1,4 +1,4 @@
-"""Takes the place of Ceph's telemetry server."""
+"""Takes the place of Ceph's telemetry server, and of the monitoring services that the dashboard uses."""
 
 import json
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -27,6 +27,12 @@ class _Handler(BaseHTTPRequestHandler):
         self.server.reports[self.path] = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         self.send_response(200)
         self.end_headers()
+
+    def do_GET(self) -> None:  # noqa: N802
+        """Replies as a Prometheus server without rules."""
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(b'{"status": "success", "data": {"groups": []}}')
 
     def log_message(self, *_: Any) -> None:
         pass

@@ -1,38 +1,54 @@
-"""Records the steps of one manager's run, and decides whether the check passes."""
+"""Records the steps of one manager's run, and stores them in a file."""
 
-from dataclasses import dataclass, field
-from typing import Optional
-
-# A step that both managers fail proves nothing, so only a few are tolerated.
-MAX_SHARED_FAILURES = 3
-# Shorter replies vary too much with names, times and versions to be compared.
-_COMPARED_BYTES = 20_000
-_MIN_SIZE_RATIO = 0.5
+import base64
+import json
+import zlib
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+from typing import NamedTuple, Optional
 
 
 class Wrong(Exception):
     """A step has returned, but with a wrong result. Unlike after a `Failure`, the run can continue."""
 
 
+class Reply(NamedTuple):
+    code: int = 0
+    output: bytes = b""
+    message: str = ""
+
+    @staticmethod
+    def of(value: object) -> "Reply":
+        """For a step that compares what it has gathered from several replies."""
+        return Reply(output=json.dumps(value).encode())
+
+
 @dataclass
 class Results:
-    # The size of each completed step's reply.
-    completed: dict[str, int] = field(default_factory=dict)
+    manager: str = ""
+    # The release and the size. Only runs with the same setup can be compared.
+    setup: str = ""
+    # The reply of each completed step, or None if it has nothing to compare. Outputs are compressed, because some have over 100 MB.
+    completed: dict[str, Optional[tuple[int, str, str]]] = field(default_factory=dict)
     failed: dict[str, str] = field(default_factory=dict)
     # Why the run has ended early.
     aborted: str = ""
     measurements: dict[str, float] = field(default_factory=dict)
+    # Lines that name the steps and the processes with the most memory.
+    peaks: list[str] = field(default_factory=list)
 
+    def complete(self, step: str, reply: Optional[Reply]) -> None:
+        self.completed[step] = reply and (reply.code, base64.b64encode(zlib.compress(reply.output, 1)).decode(), reply.message)
 
-def find_problems(mgrp: Results, control: Optional[Results]) -> list[str]:
-    """Without a control, mgrp must complete every step."""
-    control = control or Results()
-    problems = [f"the run of {name} has ended early: {run.aborted}" for name, run in (("mgrp", mgrp), ("ceph-mgr", control)) if run.aborted]
-    problems += [f"{step}: {error}" for step, error in mgrp.failed.items() if step not in control.failed]
-    if len(shared := mgrp.failed.keys() & control.failed.keys()) > MAX_SHARED_FAILURES:
-        problems.append(f"both managers fail {len(shared)} steps, so the check itself is broken")
-    for step, expected in control.completed.items():
-        size = mgrp.completed.get(step)
-        if size is not None and expected >= _COMPARED_BYTES and size < expected * _MIN_SIZE_RATIO:
-            problems.append(f"{step}: the reply has {size} bytes, but that of ceph-mgr has {expected}")
-    return problems
+    def reply(self, step: str) -> Reply:
+        if not (packed := self.completed[step]):
+            return Reply()
+        code, output, message = packed
+        return Reply(code, zlib.decompress(base64.b64decode(output)), message)
+
+    def save(self, folder: Path) -> None:
+        (folder / f"{self.manager}.json").write_text(json.dumps(asdict(self)))
+
+    @staticmethod
+    def load(file: Path) -> "Results":
+        return Results(**json.loads(file.read_text()))

@@ -12,7 +12,7 @@ from typing import Any, Optional
 from ..waiting import poll
 from .callers import require_large_reply
 from .manager import TIMEOUT
-from .results import Wrong
+from .results import Reply, Wrong
 from .session import Session
 
 _SCRAPES = 3
@@ -20,32 +20,41 @@ _PAGES = ("/", "/config/cluster", "/config/osd", "/crush/rule", "/doc", "/mon", 
           "/perf", "/pool", "/pool/1", "/request", "/server", "/server/node-001")
 
 
-def scrape(session: Session) -> int:
+def scrape(session: Session) -> Reply:
     """The first complete scrape is not measured. The others include the reports that arrive meanwhile."""
-    osds = session.site.size.osds
-
-    def fetch() -> bytes:
-        return _exchange(http.client.HTTPConnection("127.0.0.1", session.manager.metrics_port, TIMEOUT), "GET", "/metrics")
-
-    def is_complete(page: bytes) -> bool:
-        return page.count(b"\nceph_osd_op_w{") >= osds and b"\nceph_pool_objects_repaired{" in page
-
-    def is_ready() -> bool:
-        # The module of 20.2 restarts its server when it first sees its options.
-        with suppress(Wrong):
-            return is_complete(fetch())
-        return False
-
-    poll(is_ready, timeout=120, interval=1)
+    await_metrics(session)
     costs = []
     for _ in range(_SCRAPES):
-        used = session.manager.usage.cpu_seconds()
-        page = fetch()
-        costs.append(session.manager.usage.cpu_seconds() - used)
-        if not is_complete(page):
-            raise Wrong(f"the metrics lack the pools, or some of the {osds} OSDs")
+        used = session.manager.cpu_seconds()
+        reply = fetch_metrics(session)
+        costs.append(session.manager.cpu_seconds() - used)
+        _require_complete(session, reply)
     session.results.measurements["CPU seconds of one scrape"] = statistics.median(costs)
-    return len(page)
+    return reply
+
+
+def fetch_metrics(session: Session) -> Reply:
+    # The module of 20.2 restarts its server after each change of the configuration.
+    await_port(session.manager.ports.prometheus)
+    return Reply(output=exchange(http.client.HTTPConnection("127.0.0.1", session.manager.ports.prometheus, TIMEOUT), "GET", "/metrics"))
+
+
+def await_metrics(session: Session) -> None:
+    def is_ready() -> bool:
+        with suppress(Wrong):
+            _require_complete(session, fetch_metrics(session))
+            return True
+        return False
+
+    if not poll(is_ready, timeout=60, interval=1):
+        _require_complete(session, fetch_metrics(session))
+
+
+def _require_complete(session: Session, metrics: Reply) -> None:
+    if (count := metrics.output.count(b"\nceph_osd_op_w{")) <= session.site.size.osds:
+        raise Wrong(f"the metrics have the counters of only {count} OSDs")
+    if b"\nceph_pool_objects_repaired{" not in metrics.output:
+        raise Wrong("the metrics lack the pools")
 
 
 class Restful:
@@ -57,40 +66,37 @@ class Restful:
         step = self._session.step
         step("restful starts", self._start)
         for page in _PAGES:
-            step(f"restful GET {page}", partial(self._measure, page))
+            step(f"restful GET {page}", partial(self._get, page))
         step("restful runs many commands in one request", self._run_many)
         step("restful runs pg dump", self._dump_pgs)
         step("restful runs a command with a large reply", self._dump_crashes)
 
-    def _start(self) -> int:
+    def _start(self) -> None:
         key = self._session.run("restful create-key check").strip()
         self._headers["Authorization"] = f"Basic {base64.b64encode(b'check:' + key).decode()}"
         self._session.run("restful create-self-signed-cert")
-        _await_port(self._session.manager.restful_port)
-        return 0
+        await_port(self._session.manager.ports.restful)
 
-    def _measure(self, page: str) -> int:
-        return len(self._fetch("GET", page))
+    def _get(self, page: str) -> Reply:
+        return Reply(output=self._fetch("GET", page))
 
-    def _run_many(self) -> int:
+    def _run_many(self) -> None:
         """The module learns of each command's end from a notification."""
         count = self._session.site.size.callers
         request = self._submit([[{"prefix": "config-key set", "key": f"restful/{number}", "val": "x"} for number in range(count)]])
         if len(request["finished"]) != count:
             raise Wrong(f"{len(request['finished'])} of {count} commands have succeeded")
-        return 0
 
-    def _dump_pgs(self) -> int:
+    def _dump_pgs(self) -> None:
         """As Zabbix's agent does."""
         output = self._submit({"prefix": "pg dump", "format": "json"})["finished"][0]["outb"]
         if (count := output.count('"pgid"')) < self._session.site.size.pgs:
             raise Wrong(f"the dump has only {count} PGs")
-        return len(output)
 
-    def _dump_crashes(self) -> int:
+    def _dump_crashes(self) -> None:
         """The callers' crash reports are large at any size of the cluster."""
         output = self._submit({"prefix": "config-key dump", "key": "mgr/crash/"})["finished"][0]["outb"]
-        return require_large_reply(len(output))
+        require_large_reply(len(output))
 
     def _submit(self, commands: object) -> Any:
         """Polls, because a request with `wait=1` that never ends would block the server's only thread."""
@@ -112,11 +118,11 @@ class Restful:
         context = ssl.create_default_context()
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE
-        connection = http.client.HTTPSConnection("127.0.0.1", self._session.manager.restful_port, timeout=TIMEOUT, context=context)
-        return _exchange(connection, method, path, None if body is None else json.dumps(body), self._headers)
+        connection = http.client.HTTPSConnection("127.0.0.1", self._session.manager.ports.restful, timeout=TIMEOUT, context=context)
+        return exchange(connection, method, path, None if body is None else json.dumps(body), self._headers)
 
 
-def _await_port(port: int) -> None:
+def await_port(port: int) -> None:
     def is_open() -> bool:
         with closing(http.client.HTTPConnection("127.0.0.1", port)) as connection:
             try:
@@ -129,8 +135,8 @@ def _await_port(port: int) -> None:
         raise Wrong(f"the module does not listen on port {port}")
 
 
-def _exchange(connection: http.client.HTTPConnection, method: str, path: str,
-              body: Optional[str] = None, headers: Optional[dict[str, str]] = None) -> bytes:
+def exchange(connection: http.client.HTTPConnection, method: str, path: str,
+             body: Optional[str] = None, headers: Optional[dict[str, str]] = None) -> bytes:
     with closing(connection):
         try:
             connection.request(method, path, body, headers or {})
@@ -138,6 +144,6 @@ def _exchange(connection: http.client.HTTPConnection, method: str, path: str,
             content = response.read()
         except (OSError, http.client.HTTPException) as error:
             raise Wrong(f"{method} {path} got no response: {error!r}") from None
-    if response.status != 200:
+    if response.status not in (200, 201):
         raise Wrong(f"{method} {path} returned status {response.status}: {content.decode(errors='replace')}")
     return content

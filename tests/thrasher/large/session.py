@@ -6,7 +6,7 @@ import time
 from collections import Counter
 from concurrent.futures import wait
 from functools import partial
-from typing import Any, Callable, NamedTuple, Sequence
+from typing import Any, Callable, Optional, Sequence
 
 import rados
 
@@ -14,7 +14,7 @@ from ..admin import Refused
 from ..lifecycle.runner import log
 from ..waiting import Failure, bounded, in_background
 from .manager import TIMEOUT, Manager
-from .results import Results, Wrong
+from .results import Reply, Results, Wrong
 
 # As in ceph-csi, many workers share a connection.
 _CALLERS_PER_CONNECTION = 50
@@ -25,12 +25,6 @@ _ERROR_LENGTH = 400
 Request = tuple[dict[str, Any], bytes]
 
 
-class Reply(NamedTuple):
-    code: int
-    output: bytes
-    message: str
-
-
 class Session:
     def __init__(self, manager: Manager, results: Results) -> None:
         self.manager = manager
@@ -39,17 +33,17 @@ class Session:
         self.sent: set[str] = set()
         self._connections = [self.site.connect() for _ in range(-(-self.site.size.callers // _CALLERS_PER_CONNECTION))]
 
-    def step(self, name: str, action: Callable[[], int]) -> None:
-        """`action` returns the size of its reply."""
+    def step(self, name: str, action: Callable[[], Optional[Reply]]) -> None:
+        """`action` returns the reply that is compared with the other manager's, if there is one."""
         self.manager.usage.step = name
-        started, used = time.monotonic(), self.manager.usage.cpu_seconds()
+        started, used = time.monotonic(), self.manager.cpu_seconds()
         try:
-            self.results.completed[name] = action()
+            self.results.complete(name, action())
         except (Wrong, Refused) as error:
             self.results.failed[name] = _shorten(str(error))
             log(f"  failed: {name}: {self.results.failed[name]}")
         if (seconds := time.monotonic() - started) > _LOGGED_SECONDS:
-            log(f"  {name}: {seconds:.0f} s, {self.manager.usage.cpu_seconds() - used:.1f} CPU seconds")
+            log(f"  {name}: {seconds:.0f} s, {self.manager.cpu_seconds() - used:.1f} CPU seconds")
         self.site.daemons.check()
 
     def request(self, command: str, data: bytes = b"", **more: Any) -> Request:
@@ -67,22 +61,29 @@ class Session:
     def send(self, request: Request) -> Reply:
         return bounded(request[0]["prefix"], partial(_send, self._connections[0], request), TIMEOUT)
 
-    def run(self, command: str) -> bytes:
-        reply = self.send(self.request(command))
+    def send_as(self, caller: int, request: Request) -> Reply:
+        """Has no timeout."""
+        return _send(self._connections[caller % len(self._connections)], request)
+
+    def succeed(self, command: str, data: bytes = b"") -> Reply:
+        reply = self.send(self.request(command, data))
         if reply.code:
             raise Wrong(f"'{command}' returned {reply.code}: {reply.message}")
-        return reply.output
+        return reply
+
+    def run(self, command: str) -> bytes:
+        return self.succeed(command).output
 
     def query(self, command: str) -> Any:
         return json.loads(self.run(f"{command} -f json"))
 
-    def send_together(self, requests: Sequence[Request]) -> int:
-        """Each request has its own caller, and all must succeed. Returns the size of the replies."""
+    def send_together(self, requests: Sequence[Request]) -> list[Reply]:
+        """Each request has its own caller, and all must succeed."""
         start = threading.Barrier(len(requests))
 
         def call(index: int) -> Reply:
             start.wait()
-            return _send(self._connections[index % len(self._connections)], requests[index])
+            return self.send_as(index, requests[index])
 
         calls = [in_background(partial(call, index)) for index in range(len(requests))]
         if pending := wait(calls, TIMEOUT).not_done:
@@ -90,7 +91,7 @@ class Session:
         replies = [future.result() for future in calls]
         if errors := Counter(f"{reply.code}: {reply.message}" for reply in replies if reply.code):
             raise Wrong(f"{sum(errors.values())} of {len(replies)} callers failed, most with {errors.most_common(1)[0][0]}")
-        return sum(len(reply.output) for reply in replies)
+        return replies
 
 
 def _send(connection: rados.Rados, request: Request) -> Reply:

@@ -3,6 +3,7 @@
 import shutil
 import socket
 import threading
+import time
 import uuid
 from contextlib import suppress
 from dataclasses import dataclass
@@ -10,11 +11,14 @@ from functools import partial
 from pathlib import Path
 from typing import Optional
 
-from .. import release
 from ..lifecycle.clusters import DevCluster
-from ..waiting import in_background, wait_until_resolved
+from ..waiting import Failure, in_background, wait_until_resolved
 
 _INSTALLED = Path("/usr/share/ceph/mgr")
+# other-release.sh unpacks it there, so that the ceph-mgr of other tests does not import it.
+_DASHBOARD = Path("/usr/share/ceph/mgr-rook/dashboard")
+# An OSD reports every 5 s, and a manager sends its summary every 2 s.
+_STEADY_SECONDS = 8
 _REAL_RULE = "real"
 _REAL_DAEMONS = """
 [osd]
@@ -27,7 +31,10 @@ osd_class_update_on_start = false
 # Simulated OSDs do not reply to heartbeats.
 osd_heartbeat_grace = 36000
 osd_fast_fail_on_connection_refused = false
+# A busy machine must not change the cluster's health.
+osd_op_complaint_time = 3600
 [mds]
+mds_op_complaint_time = 3600
 mds_data = {folder}/$name
 [mgr]
 mgr_data = {folder}/$name
@@ -45,20 +52,48 @@ class Size:
 
 
 class Site(DevCluster):
-    """The same size always gives the same placement, so each manager starts from the same state."""
+    """The same size always gives the same placement and counters, so each manager starts from the same state."""
 
     def __init__(self, mgrp: Path, size: Size) -> None:
-        super().__init__(mgrp, keeps_manager=False, arguments=f"--osds {size.osds} --pgs {size.pgs} --backfill-speed instant")
+        super().__init__(mgrp, keeps_manager=False, arguments=f"--osds {size.osds} --pgs {size.pgs} --backfill-speed instant --hold")
         self.size = size
 
     def copy_modules(self, names: list[str]) -> None:
         for name in names:
-            shutil.copytree(_INSTALLED / name, self.folder / "modules" / name)
+            source = _DASHBOARD if name == "dashboard" else _INSTALLED / name
+            if not source.exists():
+                raise Failure(f"{source} does not exist; the dashboard needs 'tests/assets/ceph/other-release.sh rook ROOT'")
+            shutil.copytree(source, self.folder / "modules" / name)
+        # mgrp follows the link of mgr_module.py to find the modules' release.
         for file in _INSTALLED.glob("*.py"):
-            shutil.copy(file, self.folder / "modules")
+            (self.folder / "modules" / file.name).symlink_to(file)
 
     def stop_simulated(self, name: str) -> None:
         self._prompt(f"stop {name}", f"{name} is stopped")
+
+    def switch_host(self, name: str, is_up: bool) -> None:
+        self._prompt(f"{'start' if is_up else 'stop'} host {name}", f"host {name} is {'starting' if is_up else 'stopped'}")
+
+    def set_backfill_speed(self, speed: str) -> None:
+        self._prompt(f"backfill {speed}", "backfill")
+
+    def start_traffic(self) -> None:
+        """From then on, the counters and statistics depend on the moment at which they are read."""
+        self._prompt("play", "traffic resumed")
+
+    def await_steady(self) -> None:
+        """Waits until the summary of the PGs has stopped changing."""
+        previous, since = None, 0.0
+
+        def find_problem() -> Optional[str]:
+            nonlocal previous, since
+            summary = self.admin.query("status")["pgmap"]
+            states = {state["state_name"]: state["count"] for state in summary["pgs_by_state"]}
+            if (current := (states, summary.get("degraded_objects"), summary.get("misplaced_objects"))) != previous:
+                previous, since = current, time.monotonic()
+            return None if time.monotonic() - since > _STEADY_SECONDS else f"the PGs still change: {states}"
+
+        wait_until_resolved(find_problem)
 
     def await_clean(self) -> None:
         """Uses the monitors' summary, which the manager sends."""
@@ -81,7 +116,6 @@ class Site(DevCluster):
         with open(self.conf, "a") as conf:
             conf.write(_REAL_DAEMONS.format(folder=self.folder, classes=next(Path("/usr/lib").glob("*/rados-classes"))))
         self.admin.run("config rm mgr mgr_stats_period")
-        self.admin.run(f"osd require-osd-release {release.NAMES[release.current()]} --yes-i-really-mean-it")
         self._hide_simulated_storage()
         self._start_real_osd()
         self._create_real_storage()

@@ -6,11 +6,13 @@ from typing import Optional
 
 import rbd
 
+from .. import release
 from ..lifecycle.runner import log
 from ..waiting import bounded, poll
-from . import balancer, callers, cases, inputs, servers
+from . import balancer, callers, cases, faults, inputs, servers
+from .dashboard import Dashboard
 from .manager import MODULES
-from .results import Wrong
+from .results import Reply, Wrong
 from .session import Session
 
 _IMAGE_BYTES = 4 << 20
@@ -18,14 +20,15 @@ _LISTED_MODULES = 5
 
 
 def run_all(session: Session) -> None:
+    """The steps whose replies depend on the placement come before the upmaps, which differ between the managers."""
     step = session.step
     step("scrape prometheus", partial(servers.scrape, session))
     if peak := session.manager.module_peaks().get("prometheus"):
         session.results.measurements["Peak MiB of prometheus while scraped"] = peak
-    # In the other order, the monitor would check every upmap again for each weight.
-    step("apply a crush-compat plan", partial(balancer.apply_weights, session))
-    step("apply an upmap plan", partial(balancer.apply_upmaps, session))
-    session.site.await_clean()
+    # The faults mostly wait, and CI runs 16.2. So only the release with the dashboard has them.
+    dashboard = Dashboard(session) if "dashboard" in MODULES else None
+    if dashboard:
+        dashboard.run_steps()
 
     step("all callers create a subvolume", partial(callers.create_subvolumes, session))
     step("all callers read", partial(callers.read, session, "mgr"))
@@ -38,26 +41,36 @@ def run_all(session: Session) -> None:
 
     image_id = bounded("creating the images", partial(_create_images, session))
     values = {"image_id": image_id, "spare_osd": str(session.site.size.osds + 1)}
-    for case in cases.read_cases():
-        step(f"commands.txt:{case.line}: {case.command}", partial(_run_case, session, case, values))
+    for case in cases.read_cases(release.current()):
+        if dashboard and case.command == cases.HOST_FAILURE:
+            faults.HostFailure(session, dashboard).run_steps()
+        else:
+            step(case.name, partial(_run_case, session, case, values))
     step("telemetry has sent its report", partial(_check_telemetry, session))
+
+    # After the upmaps, the monitor would check each of them again for each weight.
+    step("apply a crush-compat plan", partial(balancer.apply_weights, session))
+    session.site.start_traffic()
+    if dashboard:
+        step("the balancer runs automatically", partial(balancer.run_automatically, session))
+    step("apply an upmap plan", partial(balancer.apply_upmaps, session))
     step("no module has failed", partial(_check_modules, session))
-    # The control fails this step for the same commands, so it would excuse mgrp.
-    name = "mgrp" if session.manager.is_mgrp else "ceph-mgr"
-    step(f"every command of {name} has a case or a reason", partial(_check_coverage, session))
+    step("every command has a case or a reason", partial(_check_coverage, session))
     peaks = sorted(session.manager.module_peaks().items(), key=lambda item: -item[1])[:_LISTED_MODULES]
     if peaks:
         log(f"  largest modules at their peak: {', '.join(f'{module} {mib:.0f} MiB' for module, mib in peaks)}")
+    if dashboard:
+        faults.run_failover_steps(session, dashboard)
+        step("after the failover: no module has failed", partial(_check_modules, session))
 
 
-def _run_case(session: Session, case: cases.Case, values: dict[str, str]) -> int:
+def _run_case(session: Session, case: cases.Case, values: dict[str, str]) -> Reply:
     request = session.request(case.command.format(**values), inputs.named(case.input))
-    size = 0
+    reply = Reply()
 
     def find_problem() -> Optional[str]:
-        nonlocal size
-        code, output, message = session.send(request)
-        size = len(output)
+        nonlocal reply
+        code, output, message = reply = session.send(request)
         if not case.accepts(code):
             return f"returned {code} instead of {case.outcome if case.outcome.isupper() else 0}: {message}"
         if not any(re.search(case.pattern.encode(), text) for text in (output, message.encode())):
@@ -65,10 +78,10 @@ def _run_case(session: Session, case: cases.Case, values: dict[str, str]) -> int
         return None
 
     if case.outcome == "until" and poll(lambda: not find_problem(), timeout=60, interval=0.1):
-        return size
+        return reply
     if problem := find_problem():
         raise Wrong(problem)
-    return size
+    return reply
 
 
 def _create_images(session: Session) -> str:
@@ -90,16 +103,16 @@ def _create_images(session: Session) -> str:
     return identifier
 
 
-def _check_telemetry(session: Session) -> int:
+def _check_telemetry(session: Session) -> Reply:
     report = session.manager.receiver.reports.get("/report")
     if not report:
         raise Wrong("the mock has received no report")
     if (count := report["osd"]["count"]) < session.site.size.osds:
         raise Wrong(f"the report counts only {count} OSDs")
-    return 0
+    return Reply.of(report)
 
 
-def _check_modules(session: Session) -> int:
+def _check_modules(session: Session) -> None:
     checks = session.query("health detail")["checks"]
     problems = [str(check["detail"]) for name, check in checks.items() if name in ("MGR_MODULE_ERROR", "MGR_MODULE_DEPENDENCY")]
     problems += [f"{module['name']} is {module['state']} after {module['restarts']} restarts"
@@ -107,15 +120,13 @@ def _check_modules(session: Session) -> int:
                  if module["name"] in MODULES and (module["restarts"] or module["state"] != "running")]
     if problems:
         raise Wrong("; ".join(problems))
-    return 0
 
 
-def _check_coverage(session: Session) -> int:
+def _check_coverage(session: Session) -> None:
     bundled = [module["name"] for module in session.manager.modules() if module["name"] not in MODULES]
     described = session.manager.described()
     for name in bundled:
         described -= {command["cmd"].split(" name=")[0].strip() for command in session.query(f"module info {name}")["commands"]}
-    if uncovered := cases.find_uncovered(described, session.sent):
+    if uncovered := cases.find_uncovered(described, session.sent, release.current()):
         raise Wrong(f"add these to commands.txt: {', '.join(uncovered)}")
     log(f"  sent {len(described & session.sent)} of the {len(described)} commands of the manager and of Ceph's modules")
-    return 0
