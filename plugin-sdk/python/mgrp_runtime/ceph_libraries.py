@@ -7,7 +7,7 @@ import importlib
 import os
 import sys
 
-from . import lazy_kubernetes
+from . import lazy_imports
 from .import_paths import keep_forking
 
 # None of these may start a thread or keep a file open when it is imported.
@@ -52,7 +52,7 @@ class CephLibraries:
         _import_all(_COMMON, [*installed, sdk, os.path.join(sdk, "standins")])
         _import_all(_IF_INSTALLED, installed)
         keep_forking()
-        lazy_kubernetes.install()
+        lazy_imports.defer_kubernetes()
         files = [getattr(sys.modules[name], "__file__", None) for name in set(sys.modules) - known]
         # One string, because using the scattered originals would write to their pages, and each runner would keep its own copy of those.
         self._files = "\0".join(filter(None, files))

@@ -12,7 +12,7 @@ import threading
 
 from . import scope
 from .errors import HostError, NoClusterAccess
-from .librados import CLIENT_OPTIONS
+from .librados import client_options
 from .timer_slack import coarse_timers
 
 TYPE_CHECKING = False
@@ -49,7 +49,8 @@ class Databases:
             if not self._connected:
                 login = self._login()
                 self._load()
-                self._host.register_client("libcephsqlite", _connect(login), True)
+                addresses = _connect(login, client_options(login, self._host.is_ceph_module))
+                self._host.register_client("libcephsqlite", addresses, True)
                 self._connected = True
 
     def _login(self) -> "Any":
@@ -75,7 +76,7 @@ class Databases:
             connection.close()
 
 
-def _connect(login: "Any") -> str:
+def _connect(login: "Any", options: dict[str, str]) -> str:
     """Give the extension a connected client that is logged in as the manager; its addresses."""
     librados = ctypes.CDLL(_LIBRADOS)
     cluster = ctypes.c_void_p()
@@ -85,7 +86,7 @@ def _connect(login: "Any") -> str:
     librados.rados_conf_set.argtypes = [ctypes.c_void_p, ctypes.c_char_p, ctypes.c_char_p]
     if login["conf"]:
         _check("rados_conf_read_file", librados.rados_conf_read_file(cluster, login["conf"].encode()))
-    for option, value in dict(login["options"], **CLIENT_OPTIONS).items():
+    for option, value in options.items():
         _check("rados_conf_set", librados.rados_conf_set(cluster, option.encode(), value.encode()))
     librados.rados_cct.argtypes = [ctypes.c_void_p]
     librados.rados_cct.restype = ctypes.c_void_p

@@ -5,6 +5,7 @@ from typing import Any, Dict, Optional, Protocol, Tuple
 
 class HostCalls(Protocol):
     mgr_id: str
+    is_ceph_module: bool
 
     def ceph_option(self, name: str) -> Any:
         ...

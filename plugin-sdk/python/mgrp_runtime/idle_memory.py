@@ -43,7 +43,12 @@ def note_value(size: int) -> None:
     """
     if size >= _TRIMMED_BYTES:
         release_later("burst", lambda: None, _SOON_SECONDS)
-        release_later("idle", lambda: None)
+        trim_later()
+
+
+def trim_later() -> None:
+    """For memory that the module owns, and has probably dropped by then."""
+    release_later("idle", lambda: None)
 
 
 def trim() -> None:

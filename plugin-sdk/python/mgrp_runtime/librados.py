@@ -14,13 +14,21 @@ if TYPE_CHECKING:
 
     from .host_calls import HostCalls
 
-CLIENT_OPTIONS = {
+_CLIENT_OPTIONS = {
     # The manager's own socket is where the file says, and librados would complain that it is taken.
     "admin_socket": "",
     # Each client would wake up every second for a cluster log that only daemons have. The same timer starts the search for another
     # monitor, so it is no slower than the default of mon_client_hunt_interval.
     "mon_client_log_interval": "3",
 }
+
+# Several of Ceph's modules always have a client, which is mostly idle. The login has the option if the operator has set it.
+_CEPH_MODULE_DEFAULTS = {"ms_async_op_threads": "1"}
+
+
+def client_options(login: "Any", is_ceph_module: bool) -> dict[str, str]:
+    defaults = _CEPH_MODULE_DEFAULTS if is_ceph_module else {}
+    return {**defaults, **login["options"], **_CLIENT_OPTIONS}
 
 
 class Librados:
@@ -75,7 +83,7 @@ class Librados:
             raise
         import rados
         client = rados.Rados(name=login["name"], clustername=login["cluster"], conffile=login["conf"])
-        for option, value in dict(login["options"], **CLIENT_OPTIONS).items():
+        for option, value in client_options(login, self._host.is_ceph_module).items():
             client.conf_set(option, value)
         with coarse_timers():
             client.connect()

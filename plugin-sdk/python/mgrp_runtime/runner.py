@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import logging
 import os
@@ -10,7 +11,8 @@ import threading
 import time
 
 from . import host as host_module
-from . import PROTOCOL, VERSION, ceph_patches, databases, handover, logs, lost_commands, remote_methods, scope, transfer
+from . import PROTOCOL, VERSION, ceph_patches, databases, handover, idle_memory, lazy_imports, logs, lost_commands, remote_methods
+from . import scope, transfer
 from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure, describe
 from .handlers import Handlers
@@ -234,7 +236,9 @@ class Runner:
         plugin.put_on_path(self._sdk_path, params.get("rules", [LIBRARIES_FIRST]))  # mgrp 0.7 names no rules
         lost = scope.current().lost_commands = lost_commands.LostCommands(plugin.path)
         try:
-            loaded = plugin.load()
+            is_telemetry = self._host.is_ceph_module and name == "telemetry"
+            with lazy_imports.defer_library("requests") if is_telemetry else contextlib.nullcontext():
+                loaded = plugin.load()
             cls = plugin.find_class(loaded, params.get("class"))
             declared = Declarations(cls, name)
             self._host.options.declare(declared.options)
@@ -294,6 +298,8 @@ class Runner:
             return
         assert self._host is not None
         self._host.metrics.start()
+        if self._host.is_ceph_module:
+            idle_memory.trim_later()  # Their imports and connections leave much freed memory behind.
         if self._serves and self._serve_thread is None:
             self._serve_thread = threading.Thread(target=self._serve, name="mgr." + self._host.module, daemon=True)
             self._serve_thread.start()

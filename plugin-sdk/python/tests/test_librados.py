@@ -53,7 +53,7 @@ class Module(MgrModule):
 
 class ModulesOwnClient(unittest.TestCase):
 
-    def start(self, login=None, files=None):
+    def start(self, login=None, files=None, **changes):
         self.cluster = FakeCluster()
         self.cluster.rados_login = login
         plugins, libraries = Plugins(self), dict(files or {})
@@ -61,7 +61,7 @@ class ModulesOwnClient(unittest.TestCase):
         plugins.write("probe/site-packages", libraries)
         runner = RunnerProcess(folder, cluster=self.cluster)
         self.addCleanup(runner.close)
-        runner.initialize()
+        runner.initialize(**changes)
         runner.call("start")
         return runner
 
@@ -73,6 +73,13 @@ class ModulesOwnClient(unittest.TestCase):
         self.assertEqual(did, [{"name": "mgr.x", "clustername": "ceph", "conffile": "/etc/ceph/ceph.conf"},
                                ("keyring", "/k"), ("admin_socket", ""), ("mon_client_log_interval", "3")])
         self.assertEqual(self.cluster.clients, [("probe", "10.0.0.1:0/1")])
+
+    def test_a_ceph_module_gets_one_messenger_thread_unless_the_operator_has_set_a_number(self):
+        for options, threads in ({}, "1"), ({"ms_async_op_threads": "3"}, "3"):
+            with self.subTest(options):
+                runner = self.start(dict(LOGIN, options=options), {"rados.py": RADOS}, documents="private")
+                did = eval(runner.command("open")["stdout"])[2]
+                self.assertEqual(dict(did[1:])["ms_async_op_threads"], threads)
 
     def test_only_the_threads_of_librados_get_coarse_timers(self):
         rados = RADOS + """

@@ -9,7 +9,9 @@ namespace MgrPlatform.Manager.Backend;
 internal static class RadosLogins
 {
     // The command line or the environment may override these, but librados reads only the file.
-    private static readonly string[] ExplicitOptions = ["mon_host", "mon_host_override", "mon_dns_srv_name", "mgr_data", "keyfile"];
+    // The Python runner has its own default for the number of threads, which must not replace the operator's value.
+    private static readonly string[] ExplicitOptions =
+        ["mon_host", "mon_host_override", "mon_dns_srv_name", "mgr_data", "keyfile", "ms_async_op_threads"];
 
     private static readonly string[] ConnectionOptions = ["ms_client_mode", "ms_mon_client_mode", "ms_bind_ipv4", "ms_bind_ipv6"];
 

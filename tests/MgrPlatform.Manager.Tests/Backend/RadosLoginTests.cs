@@ -25,6 +25,14 @@ public sealed class RadosLoginTests
         Assert.Equal($"{Path.GetFullPath("a")},/b", login.Options["keyring"]);
     }
 
+    [Fact]
+    public void A_module_gets_the_operators_number_of_messenger_threads_even_if_it_is_the_default()
+    {
+        var login = RadosLogins.Of(Configuration("[global]\nms async op threads = 3\n", []));
+
+        Assert.Equal("3", login.Options["ms_async_op_threads"]);
+    }
+
     private static CephConfiguration Configuration(string text, Dictionary<string, string> overrides) => CephConfiguration.From(
         CephConfFile.Parse(text, "/etc/ceph/ceph.conf"),
         new CephConfigurationSource { Name = new EntityName(EntityType.Manager, "y"), Overrides = overrides });

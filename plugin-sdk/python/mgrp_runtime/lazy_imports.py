@@ -1,26 +1,52 @@
-"""Imports the generated classes of the Kubernetes client when they are first used.
+"""Imports two large libraries of Ceph's modules when they are first used.
 
-Its packages import about 800 classes, each from its own file. Ceph's `rook` module uses a few dozen of them.
+The packages of the Kubernetes client import about 800 classes, each from its own file. `rook` uses a few dozen of them.
+`telemetry` always runs and imports `requests`, which takes 10 MiB. It needs that library only to send a report.
 """
 
 from __future__ import annotations
 
+import contextlib
 import importlib
+import importlib.util
 import re
 import sys
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
+from types import ModuleType
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from types import ModuleType
+    from collections.abc import Iterator, Sequence
 
 _PACKAGES = ("kubernetes.client", "kubernetes.client.api", "kubernetes.client.models")
 _GENERATED_IMPORT = r"(?m)^from (kubernetes\.client\.(?:api|models)\.\w+) import (\w+)$"
 
 
-def install() -> None:
+def defer_kubernetes() -> None:
     sys.meta_path.insert(sys.meta_path.index(PathFinder), _Finder())
+
+
+@contextlib.contextmanager
+def defer_library(name: str) -> Iterator[None]:
+    """In this block, `import NAME` gives a placeholder that forwards to the library. A missing library fails as usual."""
+    if name in sys.modules or importlib.util.find_spec(name) is None:
+        yield
+        return
+    placeholder = sys.modules[name] = ModuleType(name)
+
+    def withdraw() -> None:
+        if sys.modules.get(name) is placeholder:
+            del sys.modules[name]
+
+    def forward(attribute: str) -> object:
+        withdraw()
+        return getattr(importlib.import_module(name), attribute)
+
+    vars(placeholder)["__getattr__"] = forward
+    try:
+        yield
+    finally:
+        withdraw()
 
 
 class _Finder:
