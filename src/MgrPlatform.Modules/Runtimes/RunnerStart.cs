@@ -59,7 +59,7 @@ public sealed record RunnerStart(
     /// <summary>Whether the run is trusted like the manager's own code. A module that is not enabled is never trusted.</summary>
     internal bool HasHostIsolation => Plugin.IsInHost && Run != DescribingRun && Confinement is null && !UsesDebugger;
 
-    internal HeapLimit CurrentHeapLimit() => new(Plugin.Name, CurrentLimits().MemoryMib);
+    internal HeapLimit CurrentHeapLimit() => new(Plugin, CurrentLimits().MemoryMib);
 
     internal void Add(AssemblyReview review)
     {

@@ -82,7 +82,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
 
             var excess = run is null
                 ? null
-                : FindExcess(agent.Name, run.Runner, usage, limits, "", memoryFactor)
+                : FindExcess(plugin, run.Runner, usage, limits, "", memoryFactor)
                     ?? FindLeftovers(agent, run.Runner, usage, limits, now);
             if (run is not null && (excess ?? dataExcess ?? run.FindFault(env.Options)) is { } fault)
             {
@@ -137,7 +137,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         env.Clock() - lastWatch > (signals.WasIdle ? env.Options.IdleInterval : env.Options.AccountInterval) + MaxPause
         || ThreadPool.PendingWorkItemCount > OverloadedWorkItems;
 
-    private static string? FindExcess(string module, IRunner runner, ProcessUsage? usage, PluginLimits limits, string when, int factor = 1)
+    private static string? FindExcess(Plugin plugin, IRunner runner, ProcessUsage? usage, PluginLimits limits, string when, int factor = 1)
     {
         if (!runner.HasOwnLimits || usage is not { } used)
         {
@@ -147,11 +147,11 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         if (used.ResidentBytes > limits.MemoryMib * Mebibyte * factor)
         {
             return $"it used {used.ResidentBytes / Mebibyte} MiB of memory{when}; its limit is {limits.MemoryMib} MiB "
-                + (runner.Heap?.Advice ?? Advice(module, OperatorLimits.Memory));
+                + (runner.Heap?.Advice ?? Advice(plugin.Name, OperatorLimits.Memory) + HeapLimit.PgStatsAdvice(plugin));
         }
 
         return used.Processes > limits.Processes
-            ? $"it had {used.Processes} processes{when}; its limit is {limits.Processes} {Advice(module, "processes")}"
+            ? $"it had {used.Processes} processes{when}; its limit is {limits.Processes} {Advice(plugin.Name, "processes")}"
             : null;
     }
 
@@ -185,7 +185,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         foreach (var runner in candidates)
         {
             var usage = runner.Usage;
-            var excess = FindExcess(agent.Name, runner, usage, limits, " while it was loading")
+            var excess = FindExcess(plugin, runner, usage, limits, " while it was loading")
                 ?? FindLeftovers(agent, runner, usage, limits, now);
             if ((excess ?? dataExcess) is { } reason)
             {

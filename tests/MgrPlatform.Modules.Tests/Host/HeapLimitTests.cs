@@ -104,6 +104,7 @@ public sealed class HeapLimitTests
 
         Assert.Contains("it ran out of heap memory; its limit is 40 MiB", result.Status, StringComparison.Ordinal);
         Assert.Contains(Advice, result.Status, StringComparison.Ordinal);
+        Assert.Contains("select only the fields that it needs, with mgr.pgStats(", result.Status, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -172,7 +173,9 @@ public sealed class HeapLimitTests
 
     private static void Install(string plugins, MemoryBackend backend, string fields, string options)
     {
-        var manifest = $$"""{"name": "m", "language": "javascript", "limits": {"memory_mib": 200}, {{fields}} }""";
+        var manifest = $$"""
+            {"name": "m", "language": "javascript", "limits": {"memory_mib": 200}, "capabilities": {"documents": ["pg_dump"]}, {{fields}} }
+            """;
         TestModuleHost.WriteFile(plugins, "m", "plugin.json", manifest);
         TestModuleHost.WriteFile(plugins, "m", "index.js", Script.Replace("OPTIONS", options, StringComparison.Ordinal));
         backend.Enable("m");

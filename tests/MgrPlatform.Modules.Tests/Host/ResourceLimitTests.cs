@@ -149,15 +149,31 @@ public sealed class ResourceLimitTests
         await Eventually.SeeAsync(() => ProcessTable.Stat(stray), static stat => stat is null or { HasExited: true }, "it exits", Token);
     }
 
-    private static async Task<TestModuleHost> StartAsync(TimeSpan? transitTime = null)
+    [Theory]
+    [InlineData("pg_stats", true)]
+    [InlineData("osd_map", false)]
+    public async Task Only_a_reader_of_PG_statistics_is_advised_to_select_fields(string document, bool isAdvised)
+    {
+        await using var test = await StartAsync(document: document);
+
+        await test.CallAsync("greedy use", ("what", "memfd"));
+
+        var status = await test.UntilAsync("greedy", static status => status.Restarts > 0, "restarted");
+        Assert.Equal(isAdvised, status.RestartReason.Contains("with mgrp.pg_stats('pgid', 'state')", StringComparison.Ordinal));
+    }
+
+    private static async Task<TestModuleHost> StartAsync(TimeSpan? transitTime = null, string document = "osd_map")
     {
         var test = await TestModuleHost.StartAsync(
-            static (plugins, backend) =>
+            (plugins, backend) =>
             {
                 TestModuleHost.WriteFile(plugins, "greedy", "module.py", Code);
                 TestModuleHost.WriteFile(
                     plugins, "greedy", "plugin.json",
-                    """{"name": "greedy", "language": "python", "limits": {"memory_mib": 96, "processes": 4, "data_mib": 4}}""");
+                    $$$"""
+                    {"name": "greedy", "language": "python", "capabilities": {"documents": ["{{{document}}}"]},
+                     "limits": {"memory_mib": 96, "processes": 4, "data_mib": 4}}
+                    """);
                 backend.Enable("greedy");
             },
             options => transitTime is { } time ? options with { Connection = options.Connection with { TransitTime = time } } : options);
