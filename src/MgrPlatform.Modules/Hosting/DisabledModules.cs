@@ -7,10 +7,15 @@ namespace MgrPlatform.Modules.Hosting;
 internal sealed class DisabledModules(HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands, HostSignals signals)
 {
     private Task _describing = Task.CompletedTask;
+    private Task _describingCeph = Task.CompletedTask;
     private Task _verifying = Task.CompletedTask; // No command waits for it, because the stored declarations are in use meanwhile.
 
     public bool AreDescribed =>
         !env.Options.DescribesDisabled || (_describing.IsCompleted && !modules.All.Any(static agent => agent.IsUnknown));
+
+    /// <summary>The commands of all modules that were written for ceph-mgr are listed, at least those of an earlier version.</summary>
+    public bool AreCephCommandsKnown =>
+        !env.Options.DescribesDisabled || (!modules.All.Any(IsNewCephModule) && _describingCeph.IsCompleted);
 
     public Task WhenIdle => Task.WhenAll(_describing, _verifying);
 
@@ -23,7 +28,9 @@ internal sealed class DisabledModules(HostEnvironment env, ModuleDirectory modul
             ModuleAgent[] unknown = [.. modules.All.Where(static agent => agent.IsUnknown)];
             if (unknown.Length > 0)
             {
-                _describing = DescribeAsync(unknown);
+                // The manager's start waits for Ceph's modules, so no other module may delay them.
+                var cephModules = Array.FindAll(unknown, IsNewCephModule);
+                _describing = cephModules.Length > 0 ? _describingCeph = DescribeAsync(cephModules) : DescribeAsync(unknown);
                 _ = _describing.ContinueWith(_ => signals.SignalChange(), TaskScheduler.Default);
             }
             else if (_verifying.IsCompleted && modules.All.Any(static agent => agent.IsUnverified))
@@ -32,6 +39,11 @@ internal sealed class DisabledModules(HostEnvironment env, ModuleDirectory modul
             }
         }
     }
+
+    /// <summary>Directly after the first scan, a module that is not enabled has not reached the state Disabled yet.</summary>
+    private bool IsNewCephModule(ModuleAgent agent) =>
+        agent is { State: ModuleState.Discovered or ModuleState.Disabled, Description: null, Plugin.IsCephPlugin: true }
+        && !env.Backend.EnabledModules.Contains(agent.Name);
 
     /// <summary>Describes the modules sequentially and reports one change, so that the monitors get only one new list.</summary>
     private async Task DescribeAsync(ModuleAgent[] agents)

@@ -29,7 +29,8 @@ internal sealed class HostLoop(
 
     public void FinishTakeover()
     {
-        if (commands.IsTakingOver)
+        // With an empty state directory, only the previous manager's list has the commands of the disabled modules.
+        if (commands.IsTakingOver && (Disabled.AreCephCommandsKnown || !commands.HasInheritedCephCommands))
         {
             commands.IsTakingOver = false;
             signals.RequestReport(); // The list of commands has changed.

@@ -32,6 +32,16 @@ public sealed partial class ModuleHost
     public Task WhenDescribedAsync(CancellationToken cancellationToken) =>
         _signals.WhenAsync(() => _loop.Disabled.AreDescribed, cancellationToken);
 
+    /// <summary>Completes when <see cref="Commands"/> has those of Ceph's modules, also from a previous manager.</summary>
+    public async Task WhenCephCommandsListedAsync(CancellationToken cancellationToken)
+    {
+        if (!_commands.HasInheritedCephCommands && !_loop.Disabled.AreCephCommandsKnown)
+        {
+            // A module that is enabled meanwhile lists its commands only when it has loaded.
+            await _signals.WhenAsync(() => _loop.Disabled.AreCephCommandsKnown && _loop.AreModulesSettled(), cancellationToken);
+        }
+    }
+
     /// <summary>Loads a module without starting it.</summary>
     public async Task<LoadResult> DescribeAsync(string module, CancellationToken cancellationToken) =>
         Discover(module) is { } agent ? await LoadResult.LoadAsync(agent, _commands, cancellationToken) : NotFound;

@@ -51,6 +51,9 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
         }
     }
 
+    /// <summary>A previous manager has published the commands of Ceph's modules. The balancer is always on in every release.</summary>
+    public bool HasInheritedCephCommands => Volatile.Read(ref _elsewhere).Find("balancer status") is not null;
+
     /// <summary>Modules that an operator has enabled and this manager does not have.</summary>
     public ImmutableSortedSet<string> Missing
     {

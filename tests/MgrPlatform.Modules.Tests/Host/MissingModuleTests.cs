@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Packages;
@@ -137,6 +139,46 @@ public sealed class MissingModuleTests
         Assert.Equal("loaded\n", (await test.CallAsync("slow")).OutputText);
         await test.Host.WhenSettledAsync(token);
         Assert.Null(test.Host.Commands.Find("gone"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_commands_of_a_disabled_Ceph_module_are_listed_from_the_start(bool hasPreviousManager)
+    {
+        var token = TestContext.Current.CancellationToken;
+        using var door = new TcpListener(IPAddress.Loopback, 0);
+        door.Start();
+        var module = $"""
+            import socket
+            from mgr_module import CLIReadCommand, MgrModule
+            socket.create_connection(("127.0.0.1", {((IPEndPoint)door.LocalEndpoint).Port})).recv(1)
+            class Module(MgrModule):
+                @CLIReadCommand("slow")
+                def slow(self):
+                    return 0, "loaded", ""
+            """;
+        await using var test = await TestModuleHost.StandByAsync(
+            (plugins, _) => TestModuleHost.WriteFile(plugins, "slow", "module.py", module),
+            adjust: static options => options with { DescribesDisabled = true });
+        if (hasPreviousManager)
+        {
+            test.Host.SetClusterCommands(Described("slow", CommandFlags.Manager).Or(Described("balancer status", CommandFlags.Manager)));
+        }
+
+        await test.Host.StartAsync(token);
+        var listed = test.Host.WhenCephCommandsListedAsync(token);
+        await test.Host.WhenSettledAsync(token);
+        using var loading = await door.AcceptSocketAsync(token).AsTask().WaitAsync(Eventually.Limit, token);
+
+        Assert.Equal(hasPreviousManager, listed.IsCompleted);
+        Assert.Equal(hasPreviousManager, test.Host.Commands.Find("slow") is not null);
+        await loading.SendAsync(new byte[1], token);
+        await listed.WaitAsync(Eventually.Limit, token);
+        Assert.NotNull(test.Host.Commands.Find("slow"));
+        await Eventually.SeeAsync(
+            () => test.Host.Commands.Find("balancer status"), static entry => entry is null, "the previous list is dropped", token);
+        Assert.Equal("slow", test.Host.Commands.Find("slow")?.Owner);
     }
 
     /// <summary>In one step: a copy that pauses between two files would be loaded as it is, and fail.</summary>

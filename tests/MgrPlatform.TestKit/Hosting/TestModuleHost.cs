@@ -54,9 +54,11 @@ public sealed class TestModuleHost : IAsyncDisposable
 
     /// <summary>The same on a manager that stands by.</summary>
     public static async Task<TestModuleHost> StandByAsync(
-        Action<string, MemoryBackend> prepare, Action<IServiceCollection>? configure = null)
+        Action<string, MemoryBackend> prepare,
+        Action<IServiceCollection>? configure = null,
+        Func<ModuleHostOptions, ModuleHostOptions>? adjust = null)
     {
-        var test = Create(prepare, null, null, TimeProvider.System, configure);
+        var test = Create(prepare, adjust, null, TimeProvider.System, configure);
         await test.Host.StandByAsync(CancellationToken.None);
         return test;
     }

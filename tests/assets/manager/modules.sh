@@ -4,6 +4,10 @@
 NO_MGR=1 cluster 31620 3
 code() { "$@" > /dev/null 2>&1 && echo 0 || echo $?; }
 manager y
+soon says '"available":true' "$mgrp" ceph mgr stat -f json
+
+step "the first manager of a cluster lists the commands of disabled modules from the start"
+says '^95$' code ceph prometheus file_sd_config
 active y
 manager z
 soon says 'standbys: z' ceph -s
