@@ -13,6 +13,15 @@ internal sealed class Report(Action<Measurement> onLine)
     public void Add(string benchmark, string @case, Samples samples, string unit = "ms", double? goal = null, string note = "") =>
         Add(new Measurement(benchmark, @case, samples.Count, samples.P50, samples.P99, unit, goal, note, null));
 
+    /// <summary>The median of a few runs, with their range in the note.</summary>
+    public void AddRuns(string benchmark, string @case, IEnumerable<double> runs, string unit, double? goal = null, string note = "")
+    {
+        var samples = new Samples();
+        samples.AddRange(runs);
+        var range = FormattableString.Invariant($"from {samples.Min:0.###} to {samples.Max:0.###}");
+        Add(new Measurement(benchmark, @case, samples.Count, samples.P50, null, unit, goal, $"{range}; {note}".TrimEnd(';', ' '), null));
+    }
+
     /// <summary>A figure that follows from others, such as a ratio.</summary>
     public void AddFigure(string benchmark, string @case, double value, string unit, double? goal = null, string note = "") =>
         Add(new Measurement(benchmark, @case, 0, value, null, unit, goal, note, null));

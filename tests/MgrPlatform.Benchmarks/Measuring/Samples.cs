@@ -9,6 +9,8 @@ internal sealed class Samples
 
     public int Count => _values.Count;
 
+    public double Min => Percentile(0);
+
     public double P50 => Percentile(0.5);
 
     public double P95 => Percentile(0.95);

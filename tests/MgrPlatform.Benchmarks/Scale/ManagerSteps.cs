@@ -10,9 +10,10 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
     public const string Starting = "the manager starts";
     public const string Connecting = "all OSDs connect and report";
     public const string Reporting = "10 s of reports every 5 s";
-    public const string Idling = "10 s with idle sessions";
+    public const string Idling = "a minute with idle sessions";
     private static readonly TimeSpan TickPeriod = TimeSpan.FromSeconds(2);
     public static readonly TimeSpan SteadyTime = TimeSpan.FromSeconds(10); // A multiple of both periods.
+    private static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(1); // The period of pg_autoscaler and of the keepalives.
     private static readonly string[] OutOsds = ["100"];
 
     private readonly OsdLoad _load = new(cluster);
@@ -36,7 +37,7 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
     public async Task StayIdleAsync()
     {
         await Task.Delay(OsdReports.Period); // Modules still work on the last reports.
-        await meter.MeasureAsync(Idling, manager.Processes, () => Task.Delay(SteadyTime), settles: false);
+        await meter.MeasureAsync(Idling, manager.Processes, () => Task.Delay(IdleTime), settles: false);
     }
 
     /// <summary>Reports all PGs of the current map, and waits until the manager has published them.</summary>

@@ -14,8 +14,8 @@ internal sealed record StepResult(string Name)
 
     public double CpuSeconds { get; init; }
 
-    /// <summary>Of several runs. Unlike the median, it includes work that is done once a minute.</summary>
-    public double MeanCpuSeconds { get; init; }
+    /// <summary>The lowest and highest CPU time of several runs.</summary>
+    public (double Min, double Max) CpuRange { get; init; }
 
     public double OwnCpuSeconds { get; init; }
 
@@ -36,7 +36,7 @@ internal sealed record StepResult(string Name)
     /// <summary>The cost of each further call of a short command; <see cref="CpuSeconds"/> is that of the first.</summary>
     public double? RepeatedSeconds { get; init; }
 
-    private string Mean => Runs > 1 ? FormattableString.Invariant($", mean total {MeanCpuSeconds:0.000}") : "";
+    private string Range => Runs > 1 ? FormattableString.Invariant($", total from {CpuRange.Min:0.000} to {CpuRange.Max:0.000}") : "";
 
     /// <summary>One result per name, with the median of each cost. A step that failed once has failed.</summary>
     public static List<StepResult> Medians(IEnumerable<StepResult> results) =>
@@ -50,7 +50,7 @@ internal sealed record StepResult(string Name)
             FormattableString.Invariant($"{repeated * 1000:0.000} ms (first call {CpuSeconds * 1000:0.00}), {ReplyBytes} bytes"),
         { ReplyBytes: not null } => FormattableString.Invariant($"{CpuSeconds * 1000:0.000} ms, {ReplyBytes} bytes"),
         _ => FormattableString.Invariant(
-            $"{CpuSeconds:0.000} s (own {OwnCpuSeconds:0.000}{Mean}), {MemoryMib:0} MiB (own {OwnMemoryMib:0}), {Epochs} epochs"),
+            $"{CpuSeconds:0.000} s (own {OwnCpuSeconds:0.000}{Range}), {MemoryMib:0} MiB (own {OwnMemoryMib:0}), {Epochs} epochs"),
     };
 
     private static StepResult Median(List<StepResult> runs)
@@ -59,7 +59,7 @@ internal sealed record StepResult(string Name)
         {
             Runs = runs.Count,
             CpuSeconds = Of(static run => run.CpuSeconds),
-            MeanCpuSeconds = runs.Average(static run => run.CpuSeconds),
+            CpuRange = (runs.Min(static run => run.CpuSeconds), runs.Max(static run => run.CpuSeconds)),
             OwnCpuSeconds = Of(static run => run.OwnCpuSeconds),
             MemoryMib = Of(static run => run.MemoryMib),
             OwnMemoryMib = Of(static run => run.OwnMemoryMib),

@@ -15,11 +15,11 @@ internal sealed record ProcessProfile(int Id, string Name, double CpuSeconds, do
 
     public static List<ProcessProfile> ReadAll(ProcessTree tree) => [.. tree.Members().Select(TryRead).OfType<ProcessProfile>()];
 
-    /// <param name="earlier">The processes, <paramref name="minutes"/> before this one was read.</param>
-    public void AddTo(Report report, string benchmark, string @case, List<ProcessProfile> earlier, double minutes)
+    /// <param name="earlier">The processes, a minute before this one was read.</param>
+    public void AddTo(Report report, string benchmark, string @case, List<ProcessProfile> earlier)
     {
         var cpu = CpuSeconds - (earlier.Find(process => process.Id == Id)?.CpuSeconds ?? 0);
-        var note = FormattableString.Invariant($"files {FileMib:0.0} MiB, CPU {cpu * 1000 / minutes:0} ms/min");
+        var note = FormattableString.Invariant($"files {FileMib:0.0} MiB, CPU {cpu * 1000:0} ms/min");
         report.AddFigure(benchmark, $"{@case}, process {Name}", MemoryMib, "MiB", note: note);
     }
 

@@ -61,7 +61,6 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
         }
     }
 
-    /// <summary>Returns when devicehealth has created its pool and all PGs are clean.</summary>
     public async Task StartManagerAsync()
     {
         await AskAsync("osd pool create rbd 32");
@@ -83,7 +82,6 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
         start.RedirectStandardError = true;
         _manager = Tool.Start(start);
         _manager.BeginErrorReadLine();
-        await cluster.UntilSettledAsync(CancellationToken.None);
     }
 
     public async Task EnablePrometheusAsync()
@@ -155,8 +153,7 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
 
     private ProcessStartInfo MgrpCommand(string data, string keyring)
     {
-        // Without Ceph's prometheus module, mgrp uses its bundled one.
-        var folders = Installation.ModuleFiles().Where(static name => !Path.HasExtension(name) && name != "prometheus");
+        var folders = Installation.ModuleFiles().Where(static name => !Path.HasExtension(name));
         var modules = new ReleaseModules(cluster, [.. folders]);
         foreach (var name in ExtraModules)
         {

@@ -26,7 +26,18 @@ internal sealed class SmallSidecar : IBenchmark
 
         await using var cluster = await SmallCluster.CreateAsync(usesMgrp: false);
         await cluster.StartManagerAsync();
-        var directory = Path.Combine(cluster.Ceph.Folder, "sidecar");
+        await cluster.Ceph.UntilSettledAsync(CancellationToken.None);
+        List<TreeCost> costs = [];
+        for (var run = 0; run < TreeCost.RunsAt(pace); run++)
+        {
+            costs.Add(await MeasureAsync(cluster, Path.Combine(cluster.Ceph.Folder, $"sidecar{run}")));
+        }
+
+        TreeCost.Report(report, Name, "idle", costs);
+    }
+
+    private static async Task<TreeCost> MeasureAsync(SmallCluster cluster, string directory)
+    {
         var start = new ProcessStartInfo(Tool.Mgrp, ["sidecar", "--dir", directory, "-c", cluster.Ceph.Conf]);
         await using var sidecar = await DevPrompt.StartAsync(start, CancellationToken.None);
         foreach (var module in Modules)
@@ -34,9 +45,9 @@ internal sealed class SmallSidecar : IBenchmark
             await AskAsync("mgr", "module", "enable", module);
         }
 
-        var cost = await TreeCost.MeasureAsync(new ProcessTree([sidecar.Id]), pace, warmUp: TimeSpan.FromSeconds(20));
+        var cost = await TreeCost.MeasureAsync(new ProcessTree([sidecar.Id]), warmUp: TimeSpan.FromSeconds(20));
         SmallCluster.RequireRunning(await AskAsync("module", "ls", "-f", "json"), Modules);
-        cost.AddTo(report, Name, "idle");
+        return cost;
 
         Task<string> AskAsync(params string[] command) => Tool.RunAsync(Tool.Mgrp, ["ceph", "--dir", directory, .. command]);
     }

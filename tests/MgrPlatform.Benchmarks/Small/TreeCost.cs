@@ -3,74 +3,55 @@ using MgrPlatform.Benchmarks.Scale;
 
 namespace MgrPlatform.Benchmarks.Small;
 
-/// <summary>What a daemon and its descendants use in each of three consecutive minutes. A quick run extrapolates from 15 s.</summary>
-internal sealed class TreeCost
+/// <summary>What a daemon and its descendants use in one run. It lasts a whole minute, because some modules work once a minute.</summary>
+internal sealed record TreeCost(List<ProcessProfile> AtStart, List<ProcessProfile> AtEnd)
 {
-    private readonly Resource _cpu = new("CPU", "s/min");
-    private readonly Resource _memory = new("PSS", "MiB");
-    private readonly Resource _dirty = new("dirty memory", "MiB");
-    private readonly Resource _switches = new("context switches", "/min");
-    private List<ProcessProfile> _atStart = [];
-    private List<ProcessProfile> _atEnd = [];
-    private double _minutes;
+    public required double CpuSeconds { get; init; }
 
-    public double CpuSeconds => _cpu.Total.P50;
+    public required double OwnCpuSeconds { get; init; }
 
-    public double MemoryMib => _memory.Total.P50;
+    public required long ContextSwitches { get; init; }
 
-    public double DirtyMib => _dirty.Total.P50;
+    public required double MemoryMib { get; init; }
 
-    public static async Task<TreeCost> MeasureAsync(ProcessTree tree, Pace pace, TimeSpan warmUp)
+    public double DirtyMib => AtEnd.Sum(static process => process.DirtyMib);
+
+    /// <summary>Each run needs a new daemon, because processes differ more than the minutes of one process.</summary>
+    public static int RunsAt(Pace pace) => pace.IsQuick ? 1 : 3;
+
+    public static async Task<TreeCost> MeasureAsync(ProcessTree tree, TimeSpan warmUp)
     {
-        await Task.Delay(pace.IsQuick ? warmUp / 4 : warmUp);
-        var (count, minutes) = pace.IsQuick ? (1, 0.25) : (3, 1.0);
-        var cost = new TreeCost { _atStart = ProcessProfile.ReadAll(tree), _minutes = count * minutes };
-        for (var i = 0; i < count; i++)
+        await Task.Delay(warmUp);
+        var atStart = ProcessProfile.ReadAll(tree);
+        var (cpu, ownCpu, switches) = (tree.CpuSeconds(), tree.OwnCpuSeconds(), tree.ContextSwitches());
+        await Task.Delay(TimeSpan.FromMinutes(1));
+        return new TreeCost(atStart, ProcessProfile.ReadAll(tree))
         {
-            var (cpu, ownCpu) = (tree.CpuSeconds(), tree.OwnCpuSeconds());
-            var (switches, ownSwitches) = (tree.ContextSwitches(), tree.OwnContextSwitches());
-            await Task.Delay(TimeSpan.FromMinutes(minutes));
-            cost._cpu.Add((tree.OwnCpuSeconds() - ownCpu) / minutes, (tree.CpuSeconds() - cpu) / minutes);
-            cost._switches.Add(Since(ownSwitches, tree.OwnContextSwitches()) / minutes, Since(switches, tree.ContextSwitches()) / minutes);
-            cost._memory.Add(tree.OwnMemoryMib(), tree.MemoryMib());
-            cost._atEnd = ProcessProfile.ReadAll(tree);
-            cost._dirty.Add(cost._atEnd[0].DirtyMib, cost._atEnd.Sum(static process => process.DirtyMib));
-        }
-
-        return cost;
+            CpuSeconds = tree.CpuSeconds() - cpu,
+            OwnCpuSeconds = tree.OwnCpuSeconds() - ownCpu,
+            ContextSwitches = Since(switches, tree.ContextSwitches()),
+            MemoryMib = tree.MemoryMib(),
+        };
     }
 
-    public void AddTo(Report report, string benchmark, string @case)
+    /// <summary>Reports the range of each cost, and the processes of the last run.</summary>
+    public static void Report(Report report, string benchmark, string @case, List<TreeCost> runs)
     {
-        foreach (var resource in (Resource[])[_cpu, _memory, _dirty, _switches])
+        Add("CPU", "s/min", static run => run.CpuSeconds);
+        Add("CPU of its own process", "s/min", static run => run.OwnCpuSeconds);
+        Add("PSS", "MiB", static run => run.MemoryMib);
+        Add("dirty memory", "MiB", static run => run.DirtyMib);
+        Add("context switches", "/min", static run => run.ContextSwitches);
+        foreach (var process in runs[^1].AtEnd.OrderByDescending(static process => process.MemoryMib))
         {
-            var note = FormattableString.Invariant($"own process {resource.Own.P50:0.###}, children {resource.Children.P50:0.###}");
-            report.Add(benchmark, $"{@case}, {resource.Name}", resource.Total, resource.Unit, note: note);
+            process.AddTo(report, benchmark, @case, runs[^1].AtStart);
         }
 
-        foreach (var process in _atEnd.OrderByDescending(static process => process.MemoryMib))
-        {
-            process.AddTo(report, benchmark, @case, _atStart, _minutes);
-        }
+        void Add(string name, string unit, Func<TreeCost, double> cost) =>
+            report.AddRuns(benchmark, $"{@case}, {name}", runs.Select(cost), unit);
     }
 
     /// <summary>This misses the threads that have exited in between, because <c>/proc</c> keeps no count for them.</summary>
     private static long Since(Dictionary<string, long> before, Dictionary<string, long> now) =>
         now.Sum(thread => Math.Max(0, thread.Value - before.GetValueOrDefault(thread.Key)));
-
-    private sealed record Resource(string Name, string Unit)
-    {
-        public Samples Total { get; } = new();
-
-        public Samples Own { get; } = new();
-
-        public Samples Children { get; } = new();
-
-        public void Add(double own, double total)
-        {
-            Total.Add(total);
-            Own.Add(own);
-            Children.Add(total - own);
-        }
-    }
 }
