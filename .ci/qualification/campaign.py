@@ -46,7 +46,8 @@ def scripts(context: Context, unpack: Step) -> list[Step]:
         script('busy-cpu', 'monitors/patience.sh', 15, ['ceph16'], uses=Uses.MACHINE),
         script('kernel/v1', 'monitors/kernel.sh', 30, ['ceph16', 'kernel'], TOOLS / 'kernel'),
         script('kernel/secure', 'monitors/kernel.sh', 30, ['ceph16', 'kernel'], TOOLS / 'kernel', 'ms_mode=secure'),
-        script('workloads', 'monitors/life.sh', 120, ['ceph16', 'ceph18', 'ceph20', 'radosgw'], MINUTES_PER_CEPH_RELEASE, CEPH18, CEPH20),
+        script('workloads', 'monitors/life.sh', 120, ['ceph16', 'ceph18', 'ceph20', 'radosgw', 'dotnet', 'node'],
+               MINUTES_PER_CEPH_RELEASE, CEPH18, CEPH20),
     ]
 
 

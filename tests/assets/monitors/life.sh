@@ -1,8 +1,10 @@
 #!/bin/bash
 # life.sh MGRP MINUTES ROOT...: images, files on two active servers, S3 and erasure coding on three monitors of ours, for so long with this
 # machine's Ceph and then with that of each chroot. Meanwhile groups split and merge, and OSDs and monitors are killed and replaced.
-# It needs python3-boto3, and radosgw here and in the chroots.
+# The bundled modules are in use, and no live heap may grow. The managers fail over, except with the last release. MINUTES is at least 10.
+# It needs dotnet, node, python3-boto3, and radosgw here and in the chroots.
 . "$(dirname "$0")/../manager/common.sh"
+. "$assets/leaks/steps.sh"
 stand_in ceph-mon
 MONS=3 NO_MGR=1 NO_MDS=1 cluster 31720 0 'bluestore_block_size = 8G' 'osd_memory_target = 1G' 'target_max_misplaced_ratio = 1' \
   'osd_pool_default_pg_num = 2' 'osd_op_queue = wpq' 'osd_recovery_sleep_hdd = 0' 'osd_snap_trim_sleep_hdd = 0' 'osd_delete_sleep_hdd = 0' \
@@ -12,7 +14,7 @@ sed -i 's/= memstore$/= bluestore/' ceph.conf
 # An MDS that has just started can take a dentry with a recent snapshot for corrupt, also under ceph-mon.
 sed -i '/^\[mds\]$/a mds_abort_on_newly_corrupt_dentry = false\nmds_go_bad_corrupt_dentry = false' ceph.conf
 root=/ patience=600
-manager y "$work/bin" # None of Ceph's modules.
+probed_managers
 
 # start DAEMON
 start() {
@@ -133,12 +135,19 @@ gateway=$!
 soon says '"path": "/pinned"' ceph tell mds.cephfs:1 get subtrees
 
 round=0
-for root in / "${@:3}"; do
+roots=(/ "${@:3}")
+for root in "${roots[@]}"; do
   until=$((SECONDS + 60 * $2))
   [ "$root" = / ] || upgrade
+  failovers=$(($2 * 5 / 4))
+  [ "$root" != "${roots[-1]}" ] || failovers=0
+  look_for_leaks $((until - SECONDS)) "$failovers" &
+  search=$!
   trouble $((round++))
   while [ $SECONDS -lt $until ]; do trouble $((round++)); done
+  wait "$search"
 done
+ceph mgr module disable volume_usage # Its librados is a client of 16.2, which a later step forbids.
 
 touch stop
 step "the clients read everything back"
