@@ -44,7 +44,11 @@ internal sealed class BuiltInCommandExecutor(
             {
                 case BuiltInEffect.AskMonitors ask:
                     result = await askMonitors(ask.Command, cancellationToken);
-                    result = result with { Output = (byte[])[.. ask.Output.Span, .. result.Output.Span] };
+                    result = result with
+                    {
+                        Output = (byte[])[.. ask.Output.Span, .. result.Output.Span],
+                        Status = ask.IsSilent && result.IsSuccess ? "" : result.Status,
+                    };
                     break;
                 case BuiltInEffect.FetchMonitorOptions fetch:
                     if (await fetchMonitorOptions(fetch.Monitor, cancellationToken) is { } options)

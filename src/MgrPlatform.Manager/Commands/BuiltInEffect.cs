@@ -18,5 +18,6 @@ public abstract record BuiltInEffect
     /// <summary>Send a command to the monitors, and reply with their return code, output and status text.</summary>
     /// <param name="Command">As JSON.</param>
     /// <param name="Output">The manager's own output, which goes before the monitors'.</param>
-    public sealed record AskMonitors(string Command, ReadOnlyMemory<byte> Output = default) : BuiltInEffect;
+    /// <param name="IsSilent">Drops the status text of a success, which would describe a command that the caller has not sent.</param>
+    public sealed record AskMonitors(string Command, ReadOnlyMemory<byte> Output = default, bool IsSilent = false) : BuiltInEffect;
 }

@@ -93,7 +93,8 @@ internal static class DeviceCommands
         return Store(id, DeviceRecord.Of(id, context.Devices.Records).WithoutExpectancy());
     }
 
-    private static BuiltInReply Store(string id, DeviceRecord record) => BuiltInReply.FromMonitors(record.StoreCommand(id));
+    private static BuiltInReply Store(string id, DeviceRecord record) =>
+        new(null, [new BuiltInEffect.AskMonitors(record.StoreCommand(id), IsSilent: true)]);
 
     private static BuiltInReply Reply(CommandCall call, IEnumerable<DeviceUse> devices, TextTable table, Func<DeviceUse, string[]> row)
     {

@@ -164,6 +164,28 @@ public sealed class DaemonCommandTests
     }
 
     [Theory]
+    [InlineData(true, "")]
+    [InlineData(false, "from the monitors")]
+    public async Task A_change_of_a_life_expectancy_has_the_monitors_message_only_if_it_fails(bool isStored, string expected)
+    {
+        var scene = PgScene.Load("healthy");
+        var context = new BuiltInContext(scene.PlayAtRest().Current, scene.Now);
+        var stored = isStored ? CommandResult.Success("", "from the monitors") : CommandResult.Failure(Errno.Invalid, "from the monitors");
+        var executor = new BuiltInCommandExecutor(
+            new(static () => default, TimeProvider.System),
+            _ => context, static _ => [], static (_, _) => Task.FromResult(CommandResult.Done),
+            (_, _) => Task.FromResult(stored),
+            static (_, _) => Task.FromResult<DaemonOptions?>(null));
+
+        var result = await executor.ExecuteAsync(
+            CommandCatalog.Manager.Table.Find("device rm-life-expectancy")!,
+            new CommandRequest(new JsonObject { ["prefix"] = "device rm-life-expectancy", ["devid"] = "a" }, default, CommandCaller.Local),
+            TestContext.Current.CancellationToken);
+
+        Assert.Equal((stored.Code, expected), (result.Code, result.Status));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_request_to_an_OSD_always_passes_through_the_term_fence(bool isActive)
