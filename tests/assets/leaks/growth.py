@@ -9,8 +9,9 @@ from typing import NamedTuple
 
 MAX_GROWTH_BYTES = 1 << 20
 # Caches fill and code is compiled during this share of the load.
-WARM_UP = 0.3
-WINDOW = 0.2
+WARM_UP = 0.25
+# With failovers, a window must include half a minute in which each manager is a standby.
+WINDOW = 0.3
 SAMPLE = re.compile(r'(?:^|: stderr: )live-heap (\w+) (\d+) (\d+) (\d+)$', re.MULTILINE)
 
 
