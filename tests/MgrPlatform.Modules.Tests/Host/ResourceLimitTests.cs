@@ -11,12 +11,15 @@ namespace MgrPlatform.Modules.Tests.Host;
 public sealed class ResourceLimitTests
 {
     private const string Code = """
-        import mmap, os, subprocess, sys, tempfile
+        import ctypes, mmap, os, subprocess, sys, tempfile
         from mgr_module import CLIWriteCommand, MgrModule
 
         MIB = b'x' * (1 << 20)
         HOG = 'import time; held = b"x" * (100 << 20); time.sleep(600)'
         kept = []
+
+        def memfd():
+            return ctypes.CDLL(None).memfd_create(b'cache', 0)  # Some builds of Python lack os.memfd_create.
 
         def fill(file, mib):
             kept.append(file)
@@ -36,9 +39,9 @@ public sealed class ResourceLimitTests
                 elif what == 'own session':
                     os.system('setsid ' + hog)
                 elif what == 'memfd':
-                    fill(open(os.memfd_create('cache'), 'wb'), 100)
+                    fill(open(memfd(), 'wb'), 100)
                 elif what == 'mapped memfd':
-                    file = os.memfd_create('cache')
+                    file = memfd()
                     os.ftruncate(file, 1 << 30)
                     fill(mmap.mmap(file, 1 << 30), 50)
                 elif what == 'processes':

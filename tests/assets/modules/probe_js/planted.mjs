@@ -24,13 +24,10 @@ function blockedHandler(value) {
 /** @param {string} fault */
 export function planted(fault) {
   while (fault === 'spin') {
-    hotFunction();
+    callWithoutInlining(hotFunction);
   }
   if (fault === 'leak') {
-    // V8 does not inline a call with several targets. An inlined function's memory would count for this one.
-    for (const step of [leakingFunction, Date.now]) {
-      step();
-    }
+    callWithoutInlining(leakingFunction);
     return new Array(25_000).fill(total).length;
   }
   if (fault === 'branch') {
@@ -52,4 +49,11 @@ function left(depth) {
 /** @param {number} depth @returns {number} */
 function right(depth) {
   return depth === 0 ? left(0) : (Math.random() < 0.5 ? left(depth - 1) : right(depth - 1)) + 2;
+}
+
+/** An inlined function would count for its caller. V8 does not inline a call that has had several targets. @param {() => void} wanted */
+function callWithoutInlining(wanted) {
+  for (const target of [Date.now, wanted]) {
+    target();
+  }
 }
