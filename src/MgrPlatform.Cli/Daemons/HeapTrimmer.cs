@@ -120,7 +120,7 @@ internal sealed class HeapTrimmer : IDisposable
         _limit.Collected(_trimmedBytes, isBusy, GC.GetTotalPauseDuration() - paused);
     }
 
-    /// <summary>.NET has no event for a collection. This object is garbage from the start, so its finalizer runs after the next one.</summary>
+    /// <summary>.NET has no event for a collection. Nothing refers to this object, so its finalizer runs after the next one.</summary>
     private sealed class CollectionListener(HeapTrimmer trimmer)
     {
         ~CollectionListener()
