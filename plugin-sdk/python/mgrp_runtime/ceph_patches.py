@@ -7,7 +7,7 @@ import logging
 import os
 import sys
 
-from . import databases, host as host_module
+from . import databases, host as host_module, idle_memory
 from .errors import HostError, NoClusterAccess
 
 TYPE_CHECKING = False
@@ -89,9 +89,12 @@ def _skip_pgs_in_scrape(cls: Any) -> None:
 def apply(cls: Any) -> None:
     """Call this with the module's class, after it is imported. It changes no `MgrModule` that is from the SDK's mgr_module."""
     _skip_pgs_in_scrape(cls)
-    if host_module.current().is_ceph_module and host_module.current().module == "balancer":
+    ceph_name = host_module.current().module if host_module.current().is_ceph_module else None
+    if ceph_name == "balancer":
         from . import balancer_pgs
         balancer_pgs.apply(cls)
+    elif ceph_name in ("dashboard", "prometheus", "restful"):
+        idle_memory.free_large_blocks_at_once()
     base = getattr(sys.modules.get("mgr_module"), "MgrModule", None)
     sdk = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
     if base is None or base.__init__.__code__.co_filename.startswith(sdk):

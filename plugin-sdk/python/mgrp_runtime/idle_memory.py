@@ -16,10 +16,13 @@ IDLE_SECONDS = 30.0
 
 _TRIMMED_BYTES = 1024 * 1024
 _SOON_SECONDS = 1.0
+_WORK_CPU_SECONDS = 0.1
+_M_TRIM_THRESHOLD, _M_MMAP_THRESHOLD = -1, -3
 
 _lock = threading.Condition()
 _pending: dict[Hashable, tuple[float, Callable[[], object]]] = {}
 _is_waiting = False
+_cpu_at_trim = 0.0
 
 
 def release_later(key: Hashable, release: Callable[[], object], seconds: float = IDLE_SECONDS) -> None:
@@ -51,11 +54,32 @@ def trim_later() -> None:
     release_later("idle", lambda: None)
 
 
+def trim_after_work() -> None:
+    """Call this periodically. Many small messages can free as much memory as a large one."""
+    if time.process_time() - _cpu_at_trim >= _WORK_CPU_SECONDS:
+        release_later("work", lambda: None, 0)
+
+
 def trim() -> None:
     """glibc keeps freed memory for the thread that allocated it, so each thread that has parsed a document would keep that much."""
+    global _cpu_at_trim
+    _call_glibc("malloc_trim", 0)
+    _cpu_at_trim = time.process_time()
+
+
+def free_large_blocks_at_once() -> None:
+    """For a server with many threads, each of which would keep its largest response at the end of its heap, where `trim` leaves it.
+
+    Each large block then needs new pages, which would slow a module that copies data through librados.
+    """
+    _call_glibc("mallopt", _M_TRIM_THRESHOLD, _TRIMMED_BYTES)
+    _call_glibc("mallopt", _M_MMAP_THRESHOLD, _TRIMMED_BYTES)
+
+
+def _call_glibc(function: str, *arguments: int) -> None:
     try:
         import ctypes
-        ctypes.CDLL(None).malloc_trim(0)
+        getattr(ctypes.CDLL(None), function)(*arguments)
     except (ImportError, AttributeError, OSError):
         pass  # This Python has no ctypes, or its C library is not glibc.
 

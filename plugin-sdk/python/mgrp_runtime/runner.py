@@ -172,6 +172,7 @@ class Runner:
 
     def _on_ping(self, number: int, params: "Any") -> None:
         self.connection.answer(number, b"{}")
+        idle_memory.trim_after_work()
 
     def _on_cancel(self, params: "Any") -> None:
         self._profiles.cancel(params.get("id"))
