@@ -59,11 +59,15 @@ _BY_DESIGN = [
     Accepted("pg dump", r"\.osd_stats_sum\.network_ping_times = \[\]$", "mgrp leaves out this list, which is always empty in a sum."),
 ]
 
+_SETUP = "While the simulated MDSs are stopped, the standby may take over. That adds an epoch and a blocklist entry."
 _TIMES_AND_IDS = [
     Accepted("pg getmap", r"^(?!return code|message)", "The binary map has timestamps. `pg dump` shows the same map."),
     Accepted("pg getmap", r"^message = got pgmap version (\d+)", "It counts the manager's updates."),
     Accepted(_ANY, r"(?:\.(?:osd_?map|osd_dump|mgr_map|manager_map)\.epoch|\.active_gid) = (\d+)",
              "How changes are batched depends on timing."),
+    Accepted(_ANY, r"(?:\.(?:fs_?map|mdsmap)\.epoch|\.gid_ID\.incarnation|\]\.last_change) = (\d+)$", _SETUP),
+    Accepted("fs quiesce", r"^\.epoch = (\d+)", _SETUP),
+    Accepted(_METRICS, rf"^ceph_cluster_osd_blocklist_count {_NUMBER}", _SETUP, 1),
     Accepted("insights", r"\.(?:new_purged_snaps|new_removed_snaps|removed_snaps_queue)\b",
              "The real OSD is trimming an image's snapshots."),
     Accepted("insights", r"^\.health\.history\.checks\.(?:RECENT_CRASH|POOL_NO_REDUNDANCY)\.",
@@ -111,7 +115,7 @@ def _real_daemons(osd: int) -> list[Accepted]:
         Accepted("fs volume info", r"\.(?:avail|used|used_size) = (\d+)", of_pools),
         Accepted(_TELEMETRY, r"\.fs\.filesystems\[#0\]\.(?:bytes|files|snaps|cached_\w+|num_sessions) = (\d+)",
                  "The counters of the real MDS."),
-        Accepted(_ANY, rf"(?:\[{osd}\]\.(?:up_thru|up_from)|\[{_REAL_POOL}\]\.(?:last_change|snap_epoch)) = (\d+)",
+        Accepted(_ANY, rf"(?:\[{osd}\]\.(?:up_thru|up_from)|\[{_REAL_POOL}\]\.snap_epoch) = (\d+)",
                  "How changes are batched depends on timing."),
         Accepted(_ANY, rf"osd_xinfo\[{osd}\]\.last_purged_snaps_scrub = (0\.000000|TIME)$", "It depends on the real OSD's first beacon."),
         Accepted("osd df", r"^MIN/MAX VAR: ([\d.]+)/", of_osd),
