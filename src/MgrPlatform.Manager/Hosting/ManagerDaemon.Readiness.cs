@@ -1,6 +1,5 @@
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Role;
-using MgrPlatform.Manager.Term;
 
 namespace MgrPlatform.Manager.Hosting;
 
@@ -8,20 +7,8 @@ namespace MgrPlatform.Manager.Hosting;
 // gets there by restarting. This manager does not restart, so it holds the epoch back until the monitors have the commands.
 public sealed partial class ManagerDaemon
 {
-    /// <summary>A module that hangs while it loads must not keep the cluster without a manager.</summary>
-    private static readonly TimeSpan CephCommandsTimeout = TimeSpan.FromSeconds(20);
-
     private readonly ReadyEpoch _readyEpoch = new();
     private Task _modulesSettled = Task.CompletedTask;
-
-    /// <summary>An available ceph-mgr has listed the commands of all modules, so scripts enable one and use it at once.</summary>
-    private async Task WaitForCephCommandsAsync(ActiveTerm term, CancellationToken cancellationToken)
-    {
-        using var timeout = new CancellationTokenSource(CephCommandsTimeout, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        await term.Host.WhenCephCommandsListedAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        cancellationToken.ThrowIfCancellationRequested();
-    }
 
     /// <summary>Called by the loop after each input and its effects.</summary>
     private void FollowReadiness(RoleInput input, List<RoleEffect> effects)

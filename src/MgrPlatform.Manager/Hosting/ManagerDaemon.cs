@@ -443,7 +443,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         {
             await term.Fence.BeginAsync(activation, cancellationToken);
             var addresses = await term.StartAsync(cancellationToken);
-            await WaitForCephCommandsAsync(term, cancellationToken);
+            await term.WaitForCephCommandsAsync(_time, cancellationToken);
 
             // If the modules are slow, this table is published. It must keep the previous manager's commands, which are known by now.
             PostCommands(term);

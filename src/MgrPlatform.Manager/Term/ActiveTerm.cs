@@ -24,6 +24,9 @@ internal sealed class ActiveTerm(
     TermLoop loop,
     CommandLearner commandLearner) : IAsyncDisposable
 {
+    /// <summary>A module that hangs while it loads must not keep the cluster without a manager.</summary>
+    private static readonly TimeSpan CephCommandsTimeout = TimeSpan.FromSeconds(20);
+
     private Task _running = Task.CompletedTask;
 
     public ManagerBackend Backend => backend;
@@ -78,6 +81,15 @@ internal sealed class ActiveTerm(
         loop.FetchAllMetadata();
         await commands;
         return addresses;
+    }
+
+    /// <summary>An available ceph-mgr has listed the commands of all modules, so scripts enable one and use it at once.</summary>
+    public async Task WaitForCephCommandsAsync(TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(CephCommandsTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        await host.WhenCephCommandsListedAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
     }
 
     /// <summary>Completes when every enabled module runs, has failed or cannot run.</summary>
