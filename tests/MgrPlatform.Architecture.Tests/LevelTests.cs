@@ -59,7 +59,7 @@ public sealed partial class LevelTests
             select $"{path}:{index + 1}";
     }
 
-    [GeneratedRegex("""["']language\\?["'](:|\] =) ?|\blanguage: ['"]""")]
+    [GeneratedRegex("""["']language\\?["'](:|\] =(?!=)) ?|\blanguage: ['"]""")]
     private static partial Regex LanguageField();
 
     [GeneratedRegex("""["']level\\?["'](:|\] =)|\blevel: ['"]|no level|NoLevel""")]
