@@ -23,6 +23,7 @@ def run_all(session: Session) -> None:
     """The steps whose replies depend on the placement come before the upmaps, which differ between the managers."""
     step = session.step
     step("scrape prometheus", partial(servers.scrape, session))
+    session.results.measurements["MiB after the scrapes (PSS)"] = sum(session.manager.usage.measure().values())
     if peak := session.manager.module_peaks().get("prometheus"):
         session.results.measurements["Peak MiB of prometheus while scraped"] = peak
     # The faults mostly wait, and CI runs 16.2. So only the release with the dashboard has them.

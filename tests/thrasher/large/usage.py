@@ -51,12 +51,17 @@ class Usage:
         """mgrp passes large values to its modules as files in these folders."""
         return list(Path("/dev/shm").glob(f"mgrp-{self._pid}-*"))
 
+    def measure(self) -> Counter[str]:
+        """The memory now, in MiB by the name of the process."""
+        sample = Counter({_FILES: round(self._files_mib())})
+        for pid in self._processes():
+            sample[_read(f"/proc/{pid}/comm").strip()] += round(read_mib(pid, "smaps_rollup", "Pss"))
+        return sample
+
     def _sample(self) -> None:
         while not self._stopped.wait(_SAMPLE_SECONDS):
             step = self.step
-            sample = Counter({_FILES: round(self._files_mib())})
-            for pid in self._processes():
-                sample[_read(f"/proc/{pid}/comm").strip()] += round(read_mib(pid, "smaps_rollup", "Pss"))
+            sample = self.measure()
             if sum(sample.values()) > sum(self.peaks.get(step, Counter()).values()):
                 self.peaks[step] = sample
 
