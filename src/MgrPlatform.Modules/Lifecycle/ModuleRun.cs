@@ -142,7 +142,14 @@ internal sealed class ModuleRun
     public CancellationTokenSource StartDeadline() => new(Limits.CommandDeadline, _time);
 
     /// <summary>Logs the stacks of a run that seems to hang. Does not wait for them.</summary>
-    public void LogStacks(string why) => _stackLog.Write(why, _account.ResidentBytes, Limits.MemoryMib);
+    public void LogStacks(string why) => _stackLog.Write(why, ResidentBytes, Limits.MemoryMib);
+
+    /// <summary>The watchdog's last measurement of this run; 0 before the first. The account's may be that of an earlier run.</summary>
+    public long ResidentBytes
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <inheritdoc cref="StackLog.WriteBeforeKillAsync"/>
     public Task LogStacksBeforeKillAsync(string why) => _stackLog.WriteBeforeKillAsync(why);

@@ -72,7 +72,7 @@ internal sealed class ProfileCommand(HostEnvironment env, ModuleDirectory module
         ModuleAgent agent, ModuleRun run, ProfileKind kind, TimeSpan duration, CancellationToken cancellationToken)
     {
         var sampler = ProfileRules.SamplerOf(run.Runner, kind);
-        var usedBytes = Math.Max(agent.Account.ResidentBytes, StatOf(run)?.ResidentBytes ?? 0); // A new run has no account yet.
+        var usedBytes = Math.Max(run.ResidentBytes, StatOf(run)?.ResidentBytes ?? 0); // A new run has not been measured yet.
         var budget = ProfileRules.MemoryBudget(run.Runner, kind, agent.Name, usedBytes, run.Limits.MemoryMib, container.ReadTightest());
         if (kind == ProfileKind.Stacks)
         {

@@ -53,6 +53,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
             var memoryFactor = run is null ? 1 : ProfileRules.MemoryFactor(run.Runner);
             var usage = run?.Runner.Usage;
             agent.Account.Update(usage, elapsed, now);
+            run?.ResidentBytes = usage?.ResidentBytes ?? 0;
             var candidates = agent.Runs.Initializer.Loading;
             if (run is null && candidates.Count == 0)
             {
