@@ -9,8 +9,9 @@ namespace MgrPlatform.Modules.Sandbox;
 /// <summary>What every sandboxed module may read, because its runtime needs it.</summary>
 internal static partial class RuntimePaths
 {
-    /// <summary>They name files that only a module with a network grant may read.</summary>
-    public static string[] CertificateVariables { get; } = ["SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE"];
+    /// <summary>They select files that only a module with a network grant may read.</summary>
+    public static string[] CertificateVariables { get; } =
+        ["SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "NODE_USE_SYSTEM_CA", "REQUESTS_CA_BUNDLE"];
 
     /// <summary>Programs and libraries. Most of these are links into /usr.</summary>
     public static string[] System { get; } =

@@ -11,12 +11,53 @@ public sealed class SandboxEnvironmentTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public Task A_module_without_a_network_grant_is_not_given_the_CA_file_or_the_proxy() => CheckAsync("{}", expected: "unset,unset");
+    public Task A_module_without_a_network_grant_is_not_given_the_CA_file_or_the_proxy() => CheckAsync("{}", expected: "unset,unset,unset");
 
     [Fact]
     [Trait("matrix", "full")]
     public Task A_module_with_a_network_grant_can_read_the_CA_file_and_knows_the_proxy() =>
-        CheckAsync("""{"network": {"connect": [443]}}""", expected: "readable,http://proxy.invalid");
+        CheckAsync("""{"network": {"connect": [443]}}""", expected: "readable,http://proxy.invalid,1");
+
+    [Fact]
+    public async Task A_private_key_in_a_CA_directory_stays_hidden()
+    {
+        var token = TestContext.Current.CancellationToken;
+        using var key = System.Security.Cryptography.ECDsa.Create();
+        TestModuleHost.WriteFile(_folder, "certs", "ca.pem", "certificate");
+        TestModuleHost.WriteFile(_folder, "certs", "large.pem", new string('x', 5 << 20));
+        TestModuleHost.WriteFile(_folder, "certs/inner", "ca.pem", "certificate");
+        TestModuleHost.WriteFile(_folder, "certs/inner", "key.pem", key.ExportPkcs8PrivateKeyPem());
+        await File.WriteAllBytesAsync($"{_folder}/certs/key.der", key.ExportPkcs8PrivateKey(), token);
+        File.CreateSymbolicLink($"{_folder}/certs/ca.0", "ca.pem");
+        File.CreateSymbolicLink($"{_folder}/certs/key.0", "inner/key.pem");
+        TestModuleHost.WriteFile(_folder, "probe", "plugin.json", """
+            {"name": "probe", "language": "python", "sandbox": {"network": {"connect": [443]}}}
+            """);
+        TestModuleHost.WriteFile(_folder, "probe", "module.py", """
+            import glob, os
+            from mgr_module import MgrModule, Option
+
+            def is_readable(path):
+                try:
+                    open(path).close()
+                    return True
+                except OSError:
+                    return False
+
+            root = os.environ["SSL_CERT_DIR"]
+            found = sorted(os.path.relpath(path, root) for path in glob.glob(root + "/**", recursive=True) if is_readable(path))
+
+            class Module(MgrModule):
+                MODULE_OPTIONS = [Option(name="ca", type="str", default=" ".join(found))]
+            """);
+        var start = MgrpProgram.StartInfo(Path.Combine(AppContext.BaseDirectory, "mgrp.dll"), "module", "check", $"{_folder}/probe");
+        start.Environment["SSL_CERT_DIR"] = $"{_folder}/certs";
+
+        var run = await TestKit.Processes.ToolRun.RunAsync(start, token);
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Contains("option   ca (str, default ca.0 ca.pem inner/ca.pem)", run.Output, StringComparison.Ordinal);
+    }
 
     private async Task CheckAsync(string sandbox, string expected)
     {
@@ -32,11 +73,12 @@ public sealed class SandboxEnvironmentTests : IDisposable
         TestModuleHost.WriteFile(_folder, "probe", "index.js", """
             const file = process.env.NODE_EXTRA_CA_CERTS;
             const certificates = file ? require('node:fs').readFileSync(file, 'utf8') : 'unset';
-            const found = `${certificates},${process.env.https_proxy ?? 'unset'}`;
+            const found = `${certificates},${process.env.https_proxy ?? 'unset'},${process.env.NODE_USE_SYSTEM_CA ?? 'unset'}`;
             module.exports = require('mgrp').defineModule({ options: { ca: { type: 'str', default: found } } });
             """);
         var start = MgrpProgram.StartInfo(Path.Combine(AppContext.BaseDirectory, "mgrp.dll"), "module", "check", $"{_folder}/probe");
         start.Environment["NODE_EXTRA_CA_CERTS"] = certificates;
+        start.Environment["NODE_USE_SYSTEM_CA"] = "1";
         start.Environment["OPENSSL_CONF"] = settings;
         start.Environment["https_proxy"] = "http://proxy.invalid";
 

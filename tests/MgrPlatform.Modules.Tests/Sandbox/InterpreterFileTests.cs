@@ -66,6 +66,14 @@ public sealed class InterpreterFileTests : IDisposable
         Assert.NotEmpty(files.TimeZones);
     }
 
+    [Fact]
+    public void A_CA_directory_without_a_key_is_granted_whole_so_that_a_later_CA_is_readable()
+    {
+        TestModuleHost.WriteFile(_folder, "inner", "ca.pem", "certificate");
+
+        Assert.Equal([_folder], new Modules.Sandbox.CertificateFiles([_folder]).Readable);
+    }
+
     private string WriteShim(params string[] lines)
     {
         var python = Interpreter.Find("python3", PythonPlanner.Question)!;
