@@ -129,7 +129,8 @@ internal sealed class ScriptModules(ScriptRun run) : IModuleLoader
         var file = ModuleResolver.Find(name, from, condition, run.Options.Sdk);
         var needsNode = ModuleResolver.NeedsNode(file is ['/', ..] ? file : name);
         return file is not null && !needsNode ? file : throw run.Error(
-            $"{(needsNode ? "This module runs on Jint; only Node.js has the" : "Cannot find")} module '{name}' imported from {from}",
+            $"{(needsNode ? "This module runs on Jint; only Node.js has the" : "Cannot find")} module '{name}' imported from {from}"
+                + (needsNode ? run.Options.Environment.GetValueOrDefault(ScriptOptions.ReasonVariable) : null),
             "code",
             "MODULE_NOT_FOUND");
     }

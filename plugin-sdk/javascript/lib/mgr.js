@@ -173,7 +173,8 @@ class Mgr {
 
   async listen(server, address, port) {
     if (process.versions.node === undefined) {
-      throw new HostError('EOPNOTSUPP', 'a server needs Node.js, and this module runs on Jint');
+      const reason = process.env.MGRP_JINT_REASON ?? '';
+      throw new HostError('EOPNOTSUPP', `a server needs Node.js, and this module runs on Jint${reason}`);
     }
     await require('./listen.js').listen({ call: this.#call, notify: this.#notify }, server, address, port);
   }

@@ -39,7 +39,7 @@ class NoClusterAccess(RuntimeError):
 
 def extension_hint(e: BaseException) -> str:
     """The message for an import that lacks its extension for this Python; otherwise empty. A library's own can be pages long."""
-    if not isinstance(e, ImportError) and not isinstance(e.__cause__, ImportError):
+    if not isinstance(e, (ImportError, AttributeError)) and not isinstance(e.__cause__, ImportError):
         return ""
     from .foreign_extensions import explain_foreign_extension
     return explain_foreign_extension(e) or ""

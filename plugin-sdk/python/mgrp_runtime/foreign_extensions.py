@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import glob
+import itertools
 import os
 import re
 import sys
@@ -10,6 +11,7 @@ import traceback
 from importlib.machinery import EXTENSION_SUFFIXES
 
 _MAX_CAUSES = 10
+_MAX_DIRECTORIES = 200
 
 
 def explain_foreign_extension(error: BaseException) -> str | None:
@@ -20,10 +22,28 @@ def explain_foreign_extension(error: BaseException) -> str | None:
             break
         file = _find_foreign_file(cause) if isinstance(cause, ImportError) else None
         if file is not None:
-            return ("the extension %s is built for %s, but this host has %s; install the libraries and pack the module again with the "
-                    "host's Python" % (os.path.basename(file), _platform_of(file), _platform_of(EXTENSION_SUFFIXES[0])))
+            return _describe(file)
         # Code that handles a missing optional extension may fail for an unrelated reason, with that import as the context.
         cause = cause.__cause__ or (cause.__context__ if isinstance(cause, ImportError) else None)
+    file = _find_unused_extension(error)
+    return None if file is None else "%s; a possible cause is that %s" % (error, _describe(file))
+
+
+def _describe(file: str) -> str:
+    return ("the extension %s is built for %s, but this host has %s; install the libraries and pack the module again with the "
+            "host's Python" % (os.path.basename(file), _platform_of(file), _platform_of(EXTENSION_SUFFIXES[0])))
+
+
+def _find_unused_extension(error: BaseException) -> str | None:
+    """A package that works without its extension may lack the names that it takes from there, such as yaml's CSafeLoader."""
+    missing = re.match(r"(?:cannot import name '\w+' from|module) '(\w+)", str(error))
+    package = sys.modules.get(missing.group(1)) if missing else None
+    directories = itertools.chain.from_iterable(os.walk(root) for root in getattr(package, "__path__", ()))
+    for directory, _, names in itertools.islice(directories, _MAX_DIRECTORIES):
+        for name in sorted(names):
+            build = re.fullmatch(r"(\w+)\.cpython-3.*\.so", name)
+            if build and not any(build.group(1) + suffix in names for suffix in EXTENSION_SUFFIXES):
+                return os.path.join(directory, name)
     return None
 
 

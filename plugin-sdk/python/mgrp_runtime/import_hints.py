@@ -19,6 +19,8 @@ _CEPH_MODULES = frozenset("""
     mirroring nfs orchestrator osd_perf_query osd_support pg_autoscaler progress prometheus rbd_support restful rgw rook selftest smb
     snap_schedule stats status telegraf telemetry test_orchestrator volumes zabbix""".split())
 
+_SYSTEM_PYTHON = "/usr/bin/python3"
+
 # The libraries that Ceph's own modules use.
 _SYSTEM_PACKAGES = {
     "ceph": "python3-ceph-common",
@@ -46,8 +48,15 @@ def explain_missing(package: str, folder: str) -> str:
     missing = "the Python package '%s' is not installed for %s" % (package, sys.executable)
     if os.path.exists(os.path.join(folder, "requirements.txt")):
         hint = missing + "; if requirements.txt provides it, run 'pip install -t site-packages -r requirements.txt' in " + folder
-        return hint + "; otherwise install the system package " + _SYSTEM_PACKAGES[package] if package in _SYSTEM_PACKAGES else hint
+        return hint + "; otherwise " + _system_remedy(package) if package in _SYSTEM_PACKAGES else hint
     if package in _SYSTEM_PACKAGES:
-        return "%s; install the system package %s" % (missing, _SYSTEM_PACKAGES[package])
+        return "%s; %s" % (missing, _system_remedy(package))
     return (missing + "; check the module's documentation for the project that provides it, "
             "because a public package of the same name may be unrelated")
+
+
+def _system_remedy(package: str) -> str:
+    remedy = "install the system package " + _SYSTEM_PACKAGES[package]
+    if sys.prefix == sys.base_prefix and os.path.realpath(sys.executable) == os.path.realpath(_SYSTEM_PYTHON):
+        return remedy
+    return "%s and use %s (--python), because that package is not for %s" % (remedy, _SYSTEM_PYTHON, sys.executable)

@@ -39,6 +39,18 @@ class Extensions(unittest.TestCase):
             runner.initialize()
             self.assertRegex(runner.command("show")["stderr"], EXPLANATION)
 
+    def test_a_missing_name_keeps_its_message_and_gets_a_possible_cause(self) -> None:
+        cases = {"from library import Fast": "cannot import name 'Fast'", "import library; library.Fast": "has no attribute 'Fast'"}
+        for imports, original in cases.items():
+            expected = original + ".*; a possible cause is that the extension " + EXPLANATION
+            with self.subTest(imports), self.start(OPTIONAL + "pass", imports) as runner, self.assertRaisesRegex(CallFailed, expected):
+                runner.initialize()
+
+    def test_a_name_that_another_package_lacks_gets_no_hint(self) -> None:
+        with self.start(OPTIONAL + "pass", "import library; from json import Fast") as runner, self.assertRaises(CallFailed) as caught:
+            runner.initialize()
+        self.assertNotIn("extension", str(caught.exception))
+
     def test_an_optional_extension_is_not_blamed_for_another_error(self) -> None:
         with self.start(OPTIONAL + "pass\nimport absent") as runner, self.assertRaisesRegex(CallFailed, "'absent' is not installed"):
             runner.initialize()

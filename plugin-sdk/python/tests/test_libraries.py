@@ -3,6 +3,7 @@
 import os
 import sys
 import unittest
+from unittest import mock
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
@@ -153,6 +154,12 @@ class Libraries(unittest.TestCase):
         self.assertIn("python3-ceph-common", explain_missing("ceph", self.plugins.root))
         folder = self.plugins.write("listed", {"requirements.txt": "acme"})
         self.assertIn("pip install -t site-packages -r requirements.txt", explain_missing("acme", folder))
+
+    def test_a_system_package_is_not_the_whole_remedy_for_another_interpreter(self):
+        with mock.patch.multiple(sys, executable="/opt/python", prefix="/opt", base_prefix="/opt"):
+            self.assertRegex(explain_missing("ceph", self.plugins.root), "python3-ceph-common.* /usr/bin/python3.* /opt/python")
+        with mock.patch.multiple(sys, executable="/usr/bin/python3", prefix="/usr", base_prefix="/usr"):
+            self.assertRegex(explain_missing("ceph", self.plugins.root), "install the system package python3-ceph-common$")
 
     def test_a_second_library_also_gets_the_pip_hint(self):
         folder = self.plugins.write("listed", {"requirements.txt": "first\nsecond"})

@@ -8,6 +8,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.JavaScript;
+using MgrPlatform.Modules.Runtimes.Python;
 using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -174,7 +175,9 @@ internal static class CheckCommand
             output.WriteLine($"  store    {store.Describe(plugin)}");
         }
 
-        var advice = JintAdvice.For(plugin, computes: status.CpuPercent > HighCpuPercent).Append(host.FindSandboxWarning(plugin.Name));
+        var advice = JintAdvice.For(plugin, computes: status.CpuPercent > HighCpuPercent)
+            .Concat(ForeignExtensions.FindWarnings(plugin, host.Options))
+            .Append(host.FindSandboxWarning(plugin.Name));
         var dropped = remarks.Where(static line => line.StartsWith(LevelAdvice.DroppedWrite, StringComparison.Ordinal)).Distinct();
         result = result with { Notes = [.. result.Notes, .. advice.OfType<string>(), .. dropped, .. FindShadowed(plugin, commands)] };
 

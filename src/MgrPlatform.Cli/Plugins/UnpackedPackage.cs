@@ -28,9 +28,14 @@ internal sealed class UnpackedPackage : IDisposable
     public Plugin Plugin { get; }
 
     /// <returns>Null if the path is not a file with the extension of a package.</returns>
-    /// <exception cref="CommandLineException">The package is damaged or unreadable.</exception>
+    /// <exception cref="CommandLineException">The package is missing, damaged or unreadable.</exception>
     public static UnpackedPackage? IfPackage(string path, CancellationToken cancellationToken)
     {
+        if (Path.GetExtension(path) == ".mgrp" && !Path.Exists(path))
+        {
+            throw new CommandLineException($"the package {path} does not exist");
+        }
+
         try
         {
             return Path.GetExtension(path) == ".mgrp" && File.Exists(path) ? new UnpackedPackage(path, cancellationToken) : null;

@@ -5,6 +5,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runtimes.Python;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
@@ -335,7 +336,11 @@ internal sealed class PackageInstaller(
         {
             Errors = loaded.Errors,
             Note = PackageOutcome.Lines(PackagePreview.DescribeLevel(level, plugin), isSame ? "" : data.Describe(order.Data)),
-            Warnings = [.. loaded.Declarations.LostCommands.Except(loaded.Errors), .. overrides],
+            Warnings =
+            [
+                .. loaded.Declarations.LostCommands.Except(loaded.Errors), .. overrides,
+                .. ForeignExtensions.FindWarnings(plugin, env.Options),
+            ],
         };
         return (outcome, wanted);
     }

@@ -3,6 +3,7 @@
 // The SDK imports it, and goes on when it fails.
 for (const name of ['exec', 'execFile', 'execFileSync', 'execSync', 'fork', 'spawn', 'spawnSync']) {
   /** @type {Record<string, () => never>} */ (exports)[name] = () => {
-    throw Object.assign(new Error(`child_process.${name} needs Node.js, and this module runs on Jint`), { stderr: '' });
+    const message = `child_process.${name} needs Node.js, and this module runs on Jint${process.env.MGRP_JINT_REASON ?? ''}`;
+    throw Object.assign(new Error(message), { stderr: '' });
   };
 }

@@ -78,7 +78,7 @@ function clientOf(usual) {
     const options = args[hasUrl ? 1 : 0] ?? {};
     const lacking = ['cert', 'pfx', 'socketPath', 'checkServerIdentity'].find((name) => options[name] !== undefined);
     if (lacking) {
-      throw new Error(`the option ${lacking} needs Node.js, and this module runs on Jint`);
+      throw new Error(`the option ${lacking} needs Node.js, and this module runs on Jint${process.env.MGRP_JINT_REASON ?? ''}`);
     }
     const { protocol = usual, host = 'localhost', hostname = host, port = '', path = '/' } = options;
     const url = new URL(hasUrl ? args[0] : `${protocol}//${hostname}${port && `:${port}`}${path}`);

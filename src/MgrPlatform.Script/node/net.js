@@ -37,5 +37,5 @@ exports.connect = exports.createConnection = (...args) => {
   return new Socket(typeof place === 'object' ? place : isNaN(place) ? { path: place } : { port: place, host }).once('connect', connected);
 };
 exports.createServer = () => {
-  throw new Error('a server needs Node.js, and this module runs on Jint');
+  throw new Error(`a server needs Node.js, and this module runs on Jint${process.env.MGRP_JINT_REASON ?? ''}`);
 };

@@ -57,6 +57,43 @@ public sealed class CheckCommandTests
     }
 
     [Fact]
+    public async Task A_library_without_an_extension_for_this_Python_gets_a_warning()
+    {
+        const string Old = "cpython-38-x86_64-linux-gnu.so";
+        foreach (var file in (string[])[$"lazy/_a.{Old}", $"lazy/_b.{Old}", $"both/_a.{Old}", "both/_a.abi3.so", $"single.{Old}"])
+        {
+            TestModuleHost.WriteFile(_folder, Path.GetDirectoryName($"site-packages/{file}")!, Path.GetFileName(file), "");
+        }
+
+        var run = await CheckAsync();
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Matches("warning: the extensions of lazy, single have no build for Python 3.* may be optional", run.Error);
+    }
+
+    [Fact]
+    public async Task A_missing_package_is_not_called_a_directory()
+    {
+        var run = await ToolRun.RunMgrpAsync(_folder, "module", "check", "missing.mgrp");
+
+        Assert.NotEqual(0, run.ExitCode);
+        Assert.Contains("the package missing.mgrp does not exist", run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("require('node:worker_threads');")]
+    [InlineData("require('node:child_process').execSync('true');")]
+    public async Task An_error_that_only_Jint_has_names_the_reason_for_Jint(string code)
+    {
+        WriteManifest("""{"name": "hello", "language": "javascript"}""");
+        await File.WriteAllTextAsync(Path.Combine(_folder, "index.js"), code, TestContext.Current.CancellationToken);
+
+        var run = await ToolRun.RunMgrpAsync(_folder, "module", "check", _folder, "--node", "/nonexistent/node");
+
+        Assert.Matches("runs on Jint.*Node.js is not used: /nonexistent/node is not installed", run.Error);
+    }
+
+    [Fact]
     public async Task An_unknown_document_in_the_manifest_is_reported()
     {
         WriteManifest("""{"name": "hello", "language": "python", "capabilities": {"documents": ["osdmap"]}}""");

@@ -19,9 +19,10 @@ public sealed class InstallTests
         byte[] Package(string version, string more) =>
             File.ReadAllBytes(TestPackage.Make(host.Test.Folder, version, more: more, file: "fast.cpython-38-x86_64-linux-gnu.so"));
 
-        await host.AskAsync("module install", Package("1.0.0", ""));
+        var installed = await host.AskAsync("module install", Package("1.0.0", ""));
         var refused = await host.SayAsync("module upgrade hello", Package("2.0.0", "from . import fast"));
 
+        Assert.Matches("warning: the extensions of fast have no build for Python 3.* may be optional", installed);
         Assert.Equal(-Errno.Invalid, refused.Code);
         Assert.Matches("is built for Python 3.8 .* pack the module again", refused.Status);
         Assert.Equal("1.0.0", await host.AskAsync("hello"));

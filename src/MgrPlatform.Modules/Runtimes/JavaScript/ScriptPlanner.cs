@@ -25,12 +25,14 @@ internal sealed class ScriptPlanner(ModuleHostOptions options) : ILaunchPlanner
         ImmutableDictionary<string, string> turnLimit = heap is { IsUnlimited: false }
             ? [new(ScriptOptions.TurnMibVariable, heap.MemoryMib.ToString(CultureInfo.InvariantCulture))]
             : [];
+        var obstacle = start.Plugin.Manifest is { Engine: ScriptEngine.Auto } ? _node.FindObstacle(start) : null;
         return LaunchPlan.OfOwn(options, "jint/mgrp-js", Path.Combine(options.SdkDirectory, "javascript")) with
         {
             Entry = start.Plugin.Manifest?.Entry,
             Engine = "jint",
             Heap = heap,
             Environment = turnLimit
+                .AddRange(obstacle is null ? [] : [new(ScriptOptions.ReasonVariable, $" (Node.js is not used: {obstacle})")])
                 .Add("DOTNET_GCgen0size", "100000") // 1 MiB. The default is the size of the CPU cache.
                 .Add("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1")
                 .Add("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", "1"),
