@@ -17,7 +17,7 @@ def rows(context: Context, unpack: Step) -> list[Step]:
         Step('matrix/old-system', old_system, 10, ['matrix/old-system', 'busybox', 'curl', 'ip'], [unpack]),
         Step('matrix/build', build, 10, ['matrix/build', 'node'], uses=Uses.BUILD),
         # Without ShellCheck, actionlint would silently leave out the workflows' scripts.
-        Step('workflows', [str(conda_prefix('workflows') / 'bin/actionlint')], 5, ['workflows', 'shellcheck']),
+        Step('workflows', ['env', conda_prefix('workflows') / 'bin/actionlint'], 5, ['workflows', 'shellcheck']),
     ]
 
 
