@@ -112,6 +112,8 @@ def run_steps(rows: list[Row], selection: Selection, runner: Runner, again: bool
         # No earlier result holds for packages that are built again.
         rebuilds = selection.includes_name('packages/build')
         runner.journal.mark_outdated(lambda name: rebuilds or selection.includes_name(name))
+    if not selection.prefixes and not selection.shard:
+        runner.run([row for row in rows if isinstance(row, Step) and row.is_early])
     rows = expand(rows, selection, runner.ensure)
     steps = selection.share_of([row for row in rows if isinstance(row, Step)])
     if not steps and all(runner.outcomes.values()):

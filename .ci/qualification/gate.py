@@ -19,7 +19,7 @@ def rows(context: Context) -> list[Row]:
     unpack = package_steps.unpack(context, is_release=True)
     *_, previous = package_steps.RELEASES
     return [
-        Step('module-versions', ['packaging/check-module-versions.sh', package_steps.RELEASES[previous]], 5, ['jq']),
+        Step('module-versions', ['packaging/check-module-versions.sh', package_steps.RELEASES[previous]], 5, ['jq'], is_early=True),
         *package_steps.build_and_check(context, unpack),
         ci_tier(context, unpack),
         *(classes(context, project, unpack) for project in CLASSES),
@@ -42,7 +42,7 @@ def ci_tier(context: Context, unpack: Step) -> Step:
     """This includes lint, the stored samples of every format, and the replay of the releases."""
     full_tier = ['MGRP_TESTS', 'MGRP_CHECK_TYPES', 'MGRP_SEED', 'MGRP_CHAOS_SEED', 'MGRP_FUZZ_SEED']
     command = ['env', *(f'--unset={name}' for name in full_tier), f'MGRP_PACKAGED={context.mgrp}', '.ci/run']
-    return Step('ci', command, 60, ['dotnet', 'node', 'ci', 'ceph20'], [unpack], uses=Uses.MACHINE)
+    return Step('ci', command, 60, ['dotnet', 'node', 'ci', 'ceph20'], [unpack], uses=Uses.MACHINE, is_early=True)
 
 
 def classes(context: Context, project: str, unpack: Step) -> Group:

@@ -33,6 +33,8 @@ class Step:
     # False if an earlier pass proves nothing, because other work can overwrite the step's output.
     is_resumable: bool = True
     uses: Uses = Uses.LOOPBACK
+    # A whole run starts with it and its prerequisites, so that the likeliest failures show first.
+    is_early: bool = False
 
 
 @dataclass(frozen=True)

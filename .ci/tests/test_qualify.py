@@ -130,6 +130,14 @@ class QualifyTests(CommandTests):
         self.assertEqual(['build', 'c'], self.read())
         self.qualify(1, rows, 'g', 'c')
 
+    def test_an_early_step_directly_follows_its_build_unless_steps_are_named(self) -> None:
+        rows = ("step('a'), Group('g', lambda: [step('g/b')], [step('tests')]), "
+                "step('ci', after=[step('build')], uses=Uses.MACHINE, is_early=True)")
+
+        self.qualify(0, rows)
+        self.qualify(0, rows, 'a', 'ci', '--again')
+        self.assertEqual(['build', 'ci', 'tests', 'a', 'g/b', 'a', 'ci'], self.read())
+
     def test_a_selection_runs_only_its_steps_and_their_builds(self) -> None:
         rows = "step('a'), Group('g', lambda: [step('g/b'), step('g/bb')], [step('build', is_resumable=False)])"
 

@@ -28,6 +28,9 @@ class TableTests(unittest.TestCase):
             names = [step.name for step in steps]
             self.assertCountEqual(set(names), names)
 
+    def test_the_gate_starts_with_ci(self) -> None:
+        self.assertEqual(['module-versions', 'ci'], [step.name for step in self.gate if step.is_early])
+
     def test_the_gate_replays_every_stored_history(self) -> None:
         histories = {str(path.relative_to(ROOT)) for path in ROOT.glob('tests/thrasher/histories/*')}
         self.assertEqual(set(), histories - {word for step in self.gate for word in step.command})

@@ -27,7 +27,7 @@ jobs:
 
   # It uploads the artifact "packages", so the files that are published are those that were tested.
   qualify:
-    needs: version
+    needs: [version, ci]
     uses: ./.github/workflows/qualify.yml
     with:
       release: true
