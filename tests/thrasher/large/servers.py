@@ -34,9 +34,19 @@ def scrape(session: Session) -> Reply:
 
 
 def fetch_metrics(session: Session) -> Reply:
-    # The module of 20.2 restarts its server after each change of the configuration.
-    await_port(session.manager.ports.prometheus)
-    return Reply(output=exchange(http.client.HTTPConnection("127.0.0.1", session.manager.ports.prometheus, TIMEOUT), "GET", "/metrics"))
+    """The module of 20.2 restarts its server after each change of the configuration, which can break one request."""
+    port = session.manager.ports.prometheus
+
+    def fetch() -> Reply:
+        await_port(port)
+        return Reply(output=exchange(http.client.HTTPConnection("127.0.0.1", port, TIMEOUT), "GET", "/metrics"))
+
+    try:
+        return fetch()
+    except Wrong as error:
+        if not isinstance(error.__cause__, ConnectionError):
+            raise
+        return fetch()
 
 
 def await_metrics(session: Session) -> None:
@@ -143,7 +153,7 @@ def exchange(connection: http.client.HTTPConnection, method: str, path: str,
             response = connection.getresponse()
             content = response.read()
         except (OSError, http.client.HTTPException) as error:
-            raise Wrong(f"{method} {path} got no response: {error!r}") from None
+            raise Wrong(f"{method} {path} got no response: {error!r}") from error
     if response.status not in (200, 201):
         raise Wrong(f"{method} {path} returned status {response.status}: {content.decode(errors='replace')}")
     return content
