@@ -19,8 +19,7 @@ namespace MgrPlatform.PluginSdk;
 /// <item>A <see cref="CommandReply"/> sets the code, stdout and stderr.</item>
 /// <item><c>JsonNode</c>, <c>JsonElement</c> and <c>Action&lt;Utf8JsonWriter&gt;</c> give JSON, or YAML for <c>-f yaml</c>.</item>
 /// <item>Any other object gives its public properties with snake_case names, as JSON or YAML.</item>
-/// <item><c>void</c> and <c>Task</c> give success with no output. Below level 0.9, the value of a returned
-/// <c>Task&lt;T&gt;</c> is printed.</item>
+/// <item><c>void</c> and <c>Task</c> give success with no output.</item>
 /// </list>
 /// </summary>
 /// <param name="prefix">The command's prefix, such as <c>fs status</c>.</param>

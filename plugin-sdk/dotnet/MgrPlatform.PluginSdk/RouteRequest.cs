@@ -43,7 +43,7 @@ public sealed class RouteRequest
     /// <summary>The values of the path's parameters.</summary>
     public IReadOnlyDictionary<string, string> Parameters { get; }
 
-    /// <summary>The decoded values of each query parameter. From level 0.8, the names are case-insensitive.</summary>
+    /// <summary>The decoded values of each query parameter. The names are case-insensitive.</summary>
     public IReadOnlyDictionary<string, string[]> Query { get; }
 
     /// <summary>The headers. Their names are case-insensitive.</summary>
@@ -53,14 +53,13 @@ public sealed class RouteRequest
     public ReadOnlyMemory<byte> Body { get; }
 
     /// <summary><see cref="Body"/> as UTF-8 text, without a byte order mark.</summary>
-    /// <exception cref="CommandException">From level 0.9, the text is invalid. Unless it is caught, the status is 400.</exception>
+    /// <exception cref="CommandException">The text is invalid. Unless it is caught, the status is 400.</exception>
     public string Text => _rules.RequiresValidText && !Utf8.IsValid(Body.Span)
         ? throw new CommandException(ErrorCode.Invalid, "the request's body is not UTF-8")
         : Encoding.UTF8.GetString(Body.Span).TrimStart('\uFEFF');
 
     /// <summary>
-    /// Reads the body as JSON, like a parameter of that type. Below level 0.8, it reads only snake_case names, and also sets properties
-    /// without a public setter. From level 0.7, it applies the validation attributes.
+    /// Reads the body as JSON, like a parameter of that type, and applies the validation attributes.
     /// </summary>
     /// <typeparam name="T">The type of the body.</typeparam>
     /// <returns>The value, which is never null.</returns>

@@ -20,14 +20,14 @@ export interface RouteRequest<S extends string = string> {
   readonly deadlineMs: number | undefined;
   /** Aborted when the response is no longer needed. */
   readonly signal: AbortSignal;
-  /** The body as UTF-8 text. From level 0.9, invalid text throws a `RouteError` with status 400. */
+  /** The body as UTF-8 text. Invalid text throws a `RouteError` with status 400. */
   text(): string;
   /** The parsed body. Throws a `RouteError` with status 400 if the body is not JSON. */
   json(): unknown;
 }
 
 /**
- * A string is sent as text, bytes as they are, and nothing as status 204. From level 0.9, a `CommandResult` is sent as
+ * A string is sent as text, bytes as they are, and nothing as status 204. A `CommandResult` is sent as
  * its stdout or as an error. Everything else is sent as JSON.
  */
 export type RouteBody = string | Uint8Array | object | number | boolean | null | undefined | void;
@@ -38,7 +38,7 @@ export interface Route<S extends string, M> {
   /** What the client's key needs. The default is `r` for GET and `rw` for other methods. Only a full key has `admin`. */
   perm?: 'r' | 'rw' | 'admin';
   /**
-   * A `RouteError` gives its status. From level 0.9, a `CommandError` gives the status for its errno value. Any other exception gives
+   * A `RouteError` gives its status. A `CommandError` gives the status for its errno value. Any other exception gives
    * status 500, and its stack trace goes to the module's log.
    */
   handler(request: RouteRequest<S>, mgr: M): RouteResponse | RouteBody | Promise<RouteResponse | RouteBody>;

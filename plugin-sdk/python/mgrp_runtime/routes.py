@@ -118,7 +118,7 @@ def route(method: str, path: str, *, perm: str | None = None) -> Callable[[_F], 
     """Serve the method under /api/v2/module/NAME/routes: `@route("GET", "/osds/{id}")`.
 
     The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, what a command returns, or any
-    other value as JSON. From level 0.9, an `ErrorResponse` gives the status for its errno value. Any other exception gives status 500,
+    other value as JSON. An `ErrorResponse` gives the status for its errno value. Any other exception gives status 500,
     and its traceback goes to the module's log. `perm` is what the caller's key needs: by default "r" for GET, and "rw" for the other
     methods. Since version 0.10.0, "admin" allows only full keys.
     """
