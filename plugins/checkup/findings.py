@@ -1,10 +1,7 @@
 """What a check is written with."""
 
 import shlex
-from typing import TYPE_CHECKING, Callable, Dict, Iterator, NamedTuple, Optional
-
-if TYPE_CHECKING:
-    from .cluster import Cluster
+from typing import Iterator, NamedTuple, Optional
 
 CRITICAL, WARNING, INFO = "critical", "warning", "info"
 SEVERITIES = (CRITICAL, WARNING, INFO)
@@ -44,25 +41,6 @@ class NotApplicable(Exception):
 
 
 Findings = Iterator[Finding]
-CheckFunction = Callable[["Cluster"], Findings]
-
-
-class Check(NamedTuple):
-    risk: str
-    run: CheckFunction
-
-
-CHECKS: Dict[str, Check] = {}
-
-
-def check(check_id: str, risk: str) -> Callable[[CheckFunction], CheckFunction]:
-    """Registers a check. Mutes and alerts refer to the ID, so it must never change."""
-    def register(function: CheckFunction) -> CheckFunction:
-        if check_id in CHECKS:
-            raise ValueError(f"two checks have the ID {check_id}")
-        CHECKS[check_id] = Check(risk, function)
-        return function
-    return register
 
 
 def ceph(prefix: str, *arguments: object) -> str:

@@ -11,8 +11,9 @@ from object_format import ErrorResponse, ErrorResponseHandler, Format, ObjectFor
 
 from . import output
 from .cluster import Cluster
-from .findings import CHECKS, SEVERITIES
+from .findings import SEVERITIES
 from .fixes import review_fixes
+from .registry import CHECKS
 from .report import Report, Result, read_health, run_check
 
 # Stored format 1: the key is mute/ID or mute/ID:SUBJECT, and the value is the time of the mute in ISO 8601.

@@ -8,7 +8,8 @@ import mgrp
 from mgrp import Column, Table
 
 from .cluster import Json
-from .findings import CHECKS, CRITICAL, INFO, SEVERITIES, WARNING, Finding, count
+from .findings import CRITICAL, INFO, SEVERITIES, WARNING, Finding, count
+from .registry import CHECKS
 from .report import Report, Result, with_findings
 
 MAX_SHOWN = 3

@@ -7,7 +7,8 @@ from mgr_module import HostError
 
 from . import checks  # noqa: F401 (the import registers them)
 from .cluster import Cluster, Json
-from .findings import CHECKS, SEVERITIES, Finding, NotApplicable, Skip, SkipForNow
+from .findings import SEVERITIES, Finding, NotApplicable, Skip, SkipForNow
+from .registry import CHECKS
 
 
 class Result(NamedTuple):

@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace MgrPlatform.Architecture.Tests;
 
 /// <summary>The folders of these projects are layers: each uses only those below it.</summary>
-public sealed class LayerTests
+public sealed partial class LayerTests
 {
     private static readonly Dictionary<string, string[]> FromTheTop = new()
     {
@@ -48,20 +50,23 @@ public sealed class LayerTests
     }
 
     /// <summary>The files in the project's root are shared by all folders, or register their subcommands.</summary>
-    [Fact]
-    public void The_folders_of_the_command_line_form_no_cycle()
+    [Theory]
+    [InlineData("Cli", "Plugins")]
+    [InlineData("CephTool", "Clusters")]
+    public void The_folders_of_the_command_line_form_no_cycle(string project, string knownFolder)
     {
-        var remaining = Files("Cli", "").Select(path => path.Split('/')).Where(parts => parts.Length > 3).Select(parts => parts[2])
-            .ToHashSet();
-        Assert.Contains("Plugins", remaining);
-        bool IsUnused(string folder) => !UsersOf("Cli", folder, remaining.Except([folder]).SelectMany(other => Files("Cli", other))).Any();
+        var folders = Files(project, "").Select(path => path.Split('/')).Where(parts => parts.Length > 3).Select(parts => parts[2]);
+        Assert.Contains(knownFolder, folders);
+        AssertNoCycle(folders, (folder, others) => UsersOf(project, folder, others.SelectMany(other => Files(project, other))).Any());
+    }
 
-        while (remaining.FirstOrDefault(IsUnused) is { } top)
-        {
-            remaining.Remove(top);
-        }
-
-        Assert.Empty(remaining);
+    /// <summary>An import that is only for type hints counts too.</summary>
+    [Fact]
+    public void The_files_of_a_bundled_Python_module_import_each_other_in_no_cycle()
+    {
+        var imports = Repository.Files("plugins", "*.py").ToDictionary(static path => path, static path => ImportsOf(path).ToList());
+        Assert.Contains("plugins/checkup/cluster.py", imports["plugins/checkup/checks/pools.py"]);
+        AssertNoCycle(imports.Keys, (file, others) => others.Any(other => imports[other].Contains(file)));
     }
 
     [Fact]
@@ -82,6 +87,27 @@ public sealed class LayerTests
             .Select(path => path.Split('/')[^1])
             .Order());
 
+    /// <summary>Removes each part that no other one uses. What remains is in a cycle, or is used by one.</summary>
+    private static void AssertNoCycle(IEnumerable<string> parts, Func<string, IEnumerable<string>, bool> isUsedBy)
+    {
+        var remaining = parts.ToHashSet();
+        while (remaining.FirstOrDefault(part => !isUsedBy(part, remaining.Except([part]))) is { } top)
+        {
+            remaining.Remove(top);
+        }
+
+        Assert.Empty(remaining);
+    }
+
+    /// <summary>The files that a Python file's relative imports can name. Not all of them exist.</summary>
+    private static IEnumerable<string> ImportsOf(string path) =>
+        from import in RelativeImport().Matches(Repository.Read(path))
+        let package = string.Join('/', path.Split('/')[..^import.Groups["dots"].Length])
+        let source = Path.Join(package, import.Groups["source"].Value.Replace('.', '/'))
+        from module in import.Groups["name"].Captures.Select(name => $"{source}/{name.Value}").Append(source)
+        from file in (string[])[$"{module}.py", $"{module}/__init__.py"]
+        select file;
+
     private static IEnumerable<string> Files(string project, string folder) =>
         Repository.Files(Path.Join($"src/MgrPlatform.{project}", folder), "*.cs");
 
@@ -96,4 +122,7 @@ public sealed class LayerTests
             where names.Exists(name => text.Contains(name, StringComparison.Ordinal))
             select $"{path} uses {folder}";
     }
+
+    [GeneratedRegex(@"^ *from (?<dots>\.+)(?<source>[\w.]*) import \(?\s*((?<name>\w+)(,\s*)?)+", RegexOptions.Multiline)]
+    private static partial Regex RelativeImport();
 }

@@ -6,7 +6,8 @@ from typing import List, NamedTuple, Optional
 from mgrp import PlacementOsd
 
 from ..cluster import Cluster
-from ..findings import BEFORE_MOVING, INFO, WARNING, Finding, Findings, NotApplicable, SkipForNow, ceph, chain, check, count
+from ..findings import BEFORE_MOVING, INFO, WARNING, Finding, Findings, NotApplicable, SkipForNow, ceph, chain, count
+from ..registry import check
 from .pgs import pg_counts
 
 TIB = 1 << 40

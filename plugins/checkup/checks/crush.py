@@ -7,7 +7,8 @@ from mgrp import PlacementOsd, PlacementPool
 
 from .. import rules
 from ..cluster import Cluster
-from ..findings import BEFORE_MOVING, CRITICAL, INFO, WARNING, Finding, Findings, ceph, chain, check, count
+from ..findings import BEFORE_MOVING, CRITICAL, INFO, WARNING, Finding, Findings, ceph, chain, count
+from ..registry import check
 
 WEIGHT_TOLERANCE = 1.1
 JEWEL_TUNABLES = {

@@ -7,7 +7,8 @@ from typing import List, Optional
 from mgrp import PlacementOsd
 
 from ..cluster import Cluster
-from ..findings import INFO, WARNING, Finding, Findings, Skip, ceph, chain, check, count
+from ..findings import INFO, WARNING, Finding, Findings, Skip, ceph, chain, count
+from ..registry import check
 
 MIB = 1 << 20
 GIB = 1 << 30

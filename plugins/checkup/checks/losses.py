@@ -3,7 +3,8 @@
 from typing import List, Optional, Sequence
 
 from ..cluster import Cluster, Json
-from ..findings import INFO, WARNING, Finding, Findings, Skip, SkipForNow, check, count
+from ..findings import INFO, WARNING, Finding, Findings, Skip, SkipForNow, count
+from ..registry import check
 
 # By default, the monitors do not mark a whole rack or anything larger out.
 MARKED_OUT = ("osd", "host", "machine", "chassis")

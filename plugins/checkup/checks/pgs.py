@@ -7,7 +7,8 @@ from typing import Dict, Iterator, List, NamedTuple, Tuple
 from mgrp import PlacementPool
 
 from ..cluster import Cluster, Json
-from ..findings import BEFORE_MOVING, CRITICAL, INFO, WARNING, Finding, Findings, SkipForNow, ceph, check, format_bytes
+from ..findings import BEFORE_MOVING, CRITICAL, INFO, WARNING, Finding, Findings, SkipForNow, ceph, format_bytes
+from ..registry import check
 from .releases import PG_LOG_GROWTH, version_with_pg_log_growth
 
 FEW_PGS = 50

@@ -2,7 +2,8 @@
 
 from .. import rules
 from ..cluster import Cluster
-from ..findings import CRITICAL, WARNING, Finding, Findings, Skip, ceph, chain, check
+from ..findings import CRITICAL, WARNING, Finding, Findings, Skip, ceph, chain
+from ..registry import check
 
 REPLICATED = 1
 SECOND_REPLICA = "A second replica doubles the pool's usage. Go to size 3 only when the pool is clean, or I/O will stop."

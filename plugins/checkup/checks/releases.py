@@ -6,7 +6,8 @@ from datetime import date
 from typing import Dict, Iterator, List, NamedTuple, Optional, Tuple
 
 from ..cluster import Cluster
-from ..findings import CRITICAL, INFO, SEVERITIES, WARNING, Finding, Findings, Skip, ceph, check, count
+from ..findings import CRITICAL, INFO, SEVERITIES, WARNING, Finding, Findings, Skip, ceph, count
+from ..registry import check
 
 
 class Version(NamedTuple):

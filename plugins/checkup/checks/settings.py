@@ -1,7 +1,8 @@
 """Cluster-wide flags and options."""
 
 from ..cluster import Cluster
-from ..findings import WARNING, Finding, Findings, Skip, SkipForNow, ceph, chain, check
+from ..findings import WARNING, Finding, Findings, Skip, SkipForNow, ceph, chain
+from ..registry import check
 
 DAY = 86400
 SCRUB_FLAGS = ("noscrub", "nodeep-scrub")

@@ -1,7 +1,8 @@
 """Space that is allocated but holds no data."""
 
 from ..cluster import Cluster
-from ..findings import INFO, WARNING, Finding, Findings, Skip, check, count, format_bytes
+from ..findings import INFO, WARNING, Finding, Findings, Skip, count, format_bytes
+from ..registry import check
 
 AMPLIFIED = 1.2
 MIN_WASTE = 1 << 30

@@ -11,8 +11,8 @@ from world import TIB, World, failure
 
 from checkup import output
 from checkup.checks.pools import ONLY_IF_CLEAN, WAIT_FOR_RECOVERY
-from checkup.findings import CHECKS
 from checkup.module import Module
+from checkup.registry import CHECKS
 from checkup.report import Report, read_health
 
 

@@ -10,8 +10,8 @@ from unittest.mock import Mock
 import support  # noqa: F401
 from checkup.checks.crush import JEWEL_TUNABLES
 from checkup.cluster import Cluster
-from checkup.findings import CHECKS
 from checkup.fixes import review_fixes
+from checkup.registry import CHECKS
 from checkup.report import run_check
 from mgr_module import HostError
 

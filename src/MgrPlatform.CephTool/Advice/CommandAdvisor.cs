@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.CephTool.Clusters;
+using MgrPlatform.CephTool.Targets;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.AdminSocket;
@@ -118,7 +118,7 @@ internal sealed class CommandAdvisor(CephArguments arguments, CommandTable table
             return CommandAdvice.None;
         }
 
-        var commands = await CommandExchange.DescribeAsync(cluster, TargetedCommand.Manager, limit);
+        var commands = await TargetDescriptions.GetTableAsync(cluster, TargetedCommand.Manager, limit);
         return commands.FindLongestPrefix(Words) is null ? Read(reply) : Certain() with { NewerCommands = commands };
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using MgrPlatform.CephTool.Replies;
+using MgrPlatform.CephTool.Targets;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client;
 using MgrPlatform.Commands;

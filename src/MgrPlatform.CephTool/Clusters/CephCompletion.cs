@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.CephTool.Targets;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration.CommandLines;
@@ -85,7 +86,7 @@ public static class CephCompletion
         }
 
         await using var cluster = await ConnectedCluster.ConnectAsync(connection, CompletionTimeout, TextWriter.Null, cancellationToken);
-        return await CommandExchange.DescribeAsync(cluster, new CommandTarget("mon", ""), cancellationToken);
+        return await TargetDescriptions.GetTableAsync(cluster, new CommandTarget("mon", ""), cancellationToken);
     }
 
     public static IEnumerable<string> Candidates(CommandTable commands, ImmutableArray<string> words) => commands.Entries

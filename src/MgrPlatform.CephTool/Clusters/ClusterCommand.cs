@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Replies;
+using MgrPlatform.CephTool.Targets;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
 
@@ -92,7 +93,7 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
 
     private async Task<int> HelpAsync(CommandTarget target, IReadOnlyList<string> filter, CancellationToken cancellationToken)
     {
-        var table = await CommandExchange.DescribeAsync(cluster, target, cancellationToken);
+        var table = await TargetDescriptions.GetTableAsync(cluster, target, cancellationToken);
         var isTell = target != new CommandTarget("mon", "");
         table = isTell ? table : await ManagerHelp.AddAsync(cluster, table, filter, cancellationToken);
         var program = isTell ? $"mgrp ceph tell {target.Type}.{target.Id}".TrimEnd('.') : "mgrp ceph";

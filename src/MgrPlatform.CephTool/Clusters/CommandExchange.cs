@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Advice;
 using MgrPlatform.CephTool.Replies;
+using MgrPlatform.CephTool.Targets;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
 
@@ -14,8 +14,6 @@ namespace MgrPlatform.CephTool.Clusters;
 /// <param name="format">The <c>format</c> to send with the command; null for the command's default.</param>
 internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnlyMemory<byte> input, TextWriter stderr)
 {
-    private const string Describe = "get_command_descriptions";
-
     /// <summary>
     /// Commands without arguments that every release has. They are sent without first fetching the 50 to 100 KB of descriptions.
     /// </summary>
@@ -49,13 +47,13 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
             }
         }
 
-        var described = await cluster.SendAsync(target, new JsonObject { ["prefix"] = Describe }, default, cancellationToken);
+        var described = await TargetDescriptions.RequestAsync(cluster, target, cancellationToken);
         if (!described.IsSuccess)
         {
             return described with { Status = $"problem getting command descriptions from {target.Type}.{target.Id}: {described.Status}" };
         }
 
-        using var descriptions = Parse(described);
+        using var descriptions = TargetDescriptions.Parse(described);
         var table = CommandDescriptions.FromJson(descriptions.RootElement, words.Words[0]).Table;
         var typed = Arguments.Trailing.Restore(table, words.Words);
         var binding = ArgumentBinder.Bind(table, typed);
@@ -82,35 +80,6 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
 
         var advisor = new CommandAdvisor(Arguments, CommandDescriptions.FromJson(descriptions.RootElement).Table);
         return reply with { Status = (await advisor.ForFailureAsync(cluster, cancellationToken)).After(reply.Status) };
-    }
-
-    /// <summary>Fetches a daemon's command descriptions, for help and completion.</summary>
-    /// <exception cref="CommandLineException">The daemon did not return valid descriptions.</exception>
-    public static async Task<CommandTable> DescribeAsync(ICluster cluster, CommandTarget target, CancellationToken cancellationToken)
-    {
-        var described = await cluster.SendAsync(target, new JsonObject { ["prefix"] = Describe }, default, cancellationToken);
-        if (!described.IsSuccess)
-        {
-            throw new CommandLineException(
-                $"ceph: couldn't get command descriptions for {target.Type}.{target.Id}: {described.Status} ({described.Code})",
-                Math.Abs(described.Code) & 0xff);
-        }
-
-        using var descriptions = Parse(described);
-        return CommandDescriptions.FromJson(descriptions.RootElement).Table;
-    }
-
-    /// <exception cref="CommandLineException">The reply is not valid JSON.</exception>
-    private static JsonDocument Parse(CommandResult described)
-    {
-        try
-        {
-            return JsonDocument.Parse(described.Output);
-        }
-        catch (JsonException error)
-        {
-            throw new CommandLineException($"ceph: cannot parse the daemon's command descriptions: {error.Message}", ExitCode.Failure);
-        }
     }
 
     private async Task<CommandResult> HandleUnknownAsync(

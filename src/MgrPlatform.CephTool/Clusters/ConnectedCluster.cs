@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using MgrPlatform.CephTool.Targets;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;

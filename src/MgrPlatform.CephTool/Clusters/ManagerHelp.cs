@@ -1,3 +1,4 @@
+using MgrPlatform.CephTool.Targets;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Clusters;
@@ -20,7 +21,7 @@ internal static class ManagerHelp
         limit.CancelAfter(Timeout);
         try
         {
-            var described = await CommandExchange.DescribeAsync(cluster, TargetedCommand.Manager, limit.Token);
+            var described = await TargetDescriptions.GetTableAsync(cluster, TargetedCommand.Manager, limit.Token);
             return new CommandTable(described.Entries.Where(static entry => !entry.Declaration.ArgumentHelp.IsEmpty)).Or(table);
         }
         catch (Exception error) when (error is CommandLineException or OperationCanceledException)

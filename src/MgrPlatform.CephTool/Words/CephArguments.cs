@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using MgrPlatform.CephTool.Replies;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration.CommandLines;
 

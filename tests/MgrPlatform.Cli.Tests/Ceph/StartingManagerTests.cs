@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Advice;
-using MgrPlatform.CephTool.Clusters;
+using MgrPlatform.CephTool.Targets;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
 

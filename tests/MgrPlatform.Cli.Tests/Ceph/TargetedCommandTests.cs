@@ -1,4 +1,4 @@
-using MgrPlatform.CephTool.Clusters;
+using MgrPlatform.CephTool.Targets;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.Cli.Tests.Ceph;

@@ -3,7 +3,7 @@ using System.Globalization;
 using MgrPlatform.Commands;
 using MgrPlatform.Wire.Primitives;
 
-namespace MgrPlatform.CephTool.Clusters;
+namespace MgrPlatform.CephTool.Targets;
 
 /// <summary>Determines a command's target from its arguments, as Ceph's CLI does before it fetches command descriptions.</summary>
 /// <param name="Target">

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.CephTool.Clusters;
+namespace MgrPlatform.CephTool.Targets;
 
 /// <summary>A connection to a cluster, through which commands are sent.</summary>
 internal interface ICluster : IAsyncDisposable
