@@ -115,7 +115,7 @@ class Module(MgrModule):
     @CLICommand("conformance call", perm="rw")
     def call(self, python: str, javascript: str, dotnet: str) -> HandleCommandResult:
         """Call the SDK"""
-        return HandleCommandResult(0, json.dumps(eval(python, {"self": self, "OSDMap": OSDMap})), "")
+        return HandleCommandResult(0, json.dumps(eval(python, {"self": self, "mgrp": mgrp, "OSDMap": OSDMap})), "")
 
     @CLIReadCommand("conformance placement")
     def placement(self) -> HandleCommandResult:
