@@ -59,8 +59,10 @@ internal sealed class ModulePurge(
     {
         await JobStore.Records.RemoveAllAsync(env.Backend, module, cancellationToken);
         var copies = new StoreCopies(env, module);
-        var hasPieces = StoreCopyRecord.Records.Find(env.Backend.Store, module).Exists
-            || PendingChange.Records.NamesOf(env.Backend.Store, module).Any();
+        // If there are copies, the change itself deletes all pieces. Otherwise, an interrupted import may have left some.
+        var mayLeavePieces = copies.Record.Copies.Length == 0
+            && (StoreCopyRecord.Records.Find(env.Backend.Store, module).Exists
+                || PendingChange.Records.NamesOf(env.Backend.Store, module).Any());
         var empty = new StoreExport(module, 1, null, null, new Dictionary<string, byte[]>());
         var change = planner.Plan(module, options: null) with
         {
@@ -75,7 +77,7 @@ internal sealed class ModulePurge(
             throw new CommandException(Errno.InputOutput, $"the purge of '{module}' has begun, but {problem}; repeat the command");
         }
 
-        await (hasPieces ? copies.PurgeAsync(cancellationToken) : Task.CompletedTask); // An interrupted import leaves some too.
+        await (mayLeavePieces ? copies.PurgeAsync(cancellationToken) : Task.CompletedTask);
         do
         {
             // A command for a job can arrive meanwhile, and store that job again.

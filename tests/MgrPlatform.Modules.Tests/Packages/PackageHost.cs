@@ -17,6 +17,9 @@ internal sealed class PackageHost : IAsyncDisposable
 
     public ConcurrentDictionary<string, byte[]> Pieces { get; private init; } = new();
 
+    /// <summary>How often the host has listed all keys of the cluster.</summary>
+    public int KeyListings { get; private set; }
+
     /// <summary>The errno for a piece of that key and length; 0 takes it.</summary>
     public Func<string, int, int> Refuse { get; set; } = static (_, _) => 0;
 
@@ -100,6 +103,7 @@ internal sealed class PackageHost : IAsyncDisposable
         switch ((string)command["prefix"]!)
         {
             case "config-key ls":
+                KeyListings++;
                 return CommandResult.Success(JsonSerializer.Serialize(Pieces.Keys.Concat(backend.Store.Keys)));
             case "config-key get":
                 return Pieces.TryGetValue(key, out var piece) ? new(0, piece, "") : CommandResult.Failure(Errno.NotFound, "no such key");

@@ -250,8 +250,10 @@ public sealed class StoreCopyTests
 
         Assert.Equal(Data("e").ToBytes(), (await host.SayAsync("module export hello")).Output.ToArray());
         await Eventually.SeeAsync(() => CopyPieces(host).Count(), static count => count == StoreCopyRecord.MaxCopies, "swept", Token);
+        var listings = host.KeyListings;
         await host.AskAsync("module purge hello --yes-i-really-mean-it");
         Assert.Empty(CopyPieces(host));
+        Assert.Equal(listings + 1, host.KeyListings);
         Assert.DoesNotContain(host.Test.Backend.Store.Keys, static key => key.Contains("hello", StringComparison.Ordinal));
     }
 

@@ -110,7 +110,7 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
         }
     }
 
-    /// <summary>For <c>module purge</c>, which deletes the records afterwards.</summary>
+    /// <summary>Deletes all pieces, also those that a record refers to. It lists all keys of the cluster.</summary>
     public async Task PurgeAsync(CancellationToken cancellationToken) =>
         await _pieces.RemoveAsync((await _pieces.ListAsync(cancellationToken)).SelectMany(static keys => keys), cancellationToken);
 
