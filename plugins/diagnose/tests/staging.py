@@ -9,15 +9,19 @@ import shlex
 import shutil
 import signal
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[3] / "tests/assets/ceph"))
+
+from ceph_releases import RELEASES, require_release  # noqa: E402
+
 ROOT = Path(__file__).resolve().parents[3]
 SCRIPT = ROOT / "tests/assets/ceph/real-cluster.sh"
 MGRP = os.environ.get("MGRP")
-RELEASES = {"16.2": Path("/"), "20.2": Path(os.environ.get("MGRP_CEPH_ROOTS", "/tmp"), "ceph20")}
 READER = ["--id", "reader", "-k", "reader.keyring"]
 FLAGS = ["pause", "noup", "nodown", "noout", "noin", "nobackfill", "norebalance", "norecover", "noscrub", "nodeep-scrub", "nosnaptrim"]
 RATIOS = {"full": 0.95, "backfillfull": 0.9, "nearfull": 0.85}
@@ -196,9 +200,7 @@ class IncidentTests(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        if not (RELEASES[cls.RELEASE] / "usr/bin/ceph-osd").exists():
-            problem = AssertionError if os.environ.get("CI") == "true" else unittest.SkipTest
-            raise problem(f"Ceph {cls.RELEASE} is not installed in {RELEASES[cls.RELEASE]}")
+        require_release(cls.RELEASE)
         cls.cluster = Cluster(cls.RELEASE)
         cls.addClassCleanup(cls.cluster.remove)
         cls.cluster.start(cls.HOSTS, cls.CONFIGURATION, cls.ENVIRONMENT)

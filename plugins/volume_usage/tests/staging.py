@@ -8,16 +8,20 @@ import os
 import shlex
 import shutil
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[3] / "tests/assets/ceph"))
+
+from ceph_releases import RELEASES, require_release  # noqa: E402
+
 PLUGIN = Path(__file__).resolve().parents[1]
 ROOT = PLUGIN.parents[1]
 SCRIPT = ROOT / "tests/assets/ceph/real-cluster.sh"
 MGRP = os.environ.get("MGRP")
-RELEASES = {"16.2": Path("/"), "20.2": Path(os.environ.get("MGRP_CEPH_ROOTS", "/tmp"), "ceph20")}
 CONFIGURATION = """
 osd_pool_default_size = 1
 osd_pool_default_pg_autoscale_mode = off
@@ -120,9 +124,7 @@ class ClusterTests(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        if not (RELEASES[cls.RELEASE] / "usr/bin/ceph-osd").exists():
-            problem = AssertionError if os.environ.get("CI") == "true" else unittest.SkipTest
-            raise problem(f"Ceph {cls.RELEASE} is not installed in {RELEASES[cls.RELEASE]}")
+        require_release(cls.RELEASE)
         cls.cluster = Cluster(cls.RELEASE)
         cls.addClassCleanup(cls.cluster.remove)
         cls.cluster.start()

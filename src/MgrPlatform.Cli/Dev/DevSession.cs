@@ -37,7 +37,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal, DemoC
             await (demo?.EnableModulesAsync(cluster.Admin, cancellationToken) ?? Task.CompletedTask);
             await StartManagersAsync(cluster, cancellationToken);
             await ReportStorageAsync(cluster, cancellationToken);
-            ReportRoutes(cluster, await DevRest.ReportAsync(cluster, terminal, cancellationToken));
+            RouteReporter.Follow(cluster, await DevRest.ReportAsync(cluster, terminal, cancellationToken), terminal, IsUsers);
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             await (demo?.AddCSharpModuleAsync(cluster, cancellationToken) ?? Task.CompletedTask);
@@ -95,24 +95,6 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal, DemoC
         foreach (var standby in managers.Names.Where(name => name != active))
         {
             terminal.Print($"{standby}: standby");
-        }
-    }
-
-    private void ReportRoutes(LocalCluster cluster, DevRest? rest)
-    {
-        var routes = new RouteReporter(terminal, () => cluster.Admin.MgrMap?.Services, rest?.Key);
-        cluster.Managers.ModuleChanged += (_, status) => Show(status);
-        foreach (var status in cluster.Managers.Modules)
-        {
-            Show(status);
-        }
-
-        void Show(ModuleStatus status)
-        {
-            if (IsUsers(status))
-            {
-                routes.Show(status);
-            }
         }
     }
 

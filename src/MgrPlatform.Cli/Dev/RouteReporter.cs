@@ -1,3 +1,4 @@
+using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Routes;
 
@@ -11,6 +12,25 @@ internal sealed class RouteReporter(DevTerminal terminal, Func<IReadOnlyDictiona
     private readonly Lock _lock = new();
     private readonly HashSet<string> _printed = [];
     private string? _address;
+
+    /// <summary>Reports the routes of the selected modules of a dev cluster, now and after each of their changes.</summary>
+    public static void Follow(LocalCluster cluster, DevRest? rest, DevTerminal terminal, Func<ModuleStatus, bool> isSelected)
+    {
+        var routes = new RouteReporter(terminal, () => cluster.Admin.MgrMap?.Services, rest?.Key);
+        cluster.Managers.ModuleChanged += (_, status) => ShowIfSelected(status);
+        foreach (var status in cluster.Managers.Modules)
+        {
+            ShowIfSelected(status);
+        }
+
+        void ShowIfSelected(ModuleStatus status)
+        {
+            if (isSelected(status))
+            {
+                routes.Show(status);
+            }
+        }
+    }
 
     public void Show(ModuleStatus status)
     {

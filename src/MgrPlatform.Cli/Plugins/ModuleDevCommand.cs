@@ -128,20 +128,7 @@ internal static class ModuleDevCommand
             terminal.Print($"page: {rest.Address}console/#pages/{plugin.Name}");
         }
 
-        var routes = new RouteReporter(terminal, () => cluster.Admin.MgrMap?.Services, rest?.Key);
-        cluster.Managers.ModuleChanged += (_, status) => Show(status);
-        foreach (var status in cluster.Managers.Modules)
-        {
-            Show(status);
-        }
-
-        void Show(ModuleStatus status)
-        {
-            if (status.Name == plugin.Name)
-            {
-                routes.Show(status);
-            }
-        }
+        RouteReporter.Follow(cluster, rest, terminal, status => status.Name == plugin.Name);
     }
 
     /// <summary>The state of a module that runs only by force does not show its problem.</summary>

@@ -12,6 +12,10 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
     private int _changingCalls;
 
     /// <summary>A run is handling a call that is not declared as a read.</summary>
+    /// <remarks>
+    /// Only <see cref="ConstructorWrites.AtOnce"/> needs it. It is counted at every level, because that mode depends on the next run's
+    /// level, which is not known when the call begins.
+    /// </remarks>
     public bool HasChangingCall => Volatile.Read(ref _changingCalls) > 0;
 
     /// <summary>The agent's loop calls it after each step, so that the held calls look for a run again.</summary>

@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Lifecycle;
 internal sealed class PendingWrites
 {
     private readonly Lock _lock = new();
-    private readonly List<(int Run, string? Key)> _pending = [];
+    private readonly List<string?> _pendingKeys = [];
     private TaskCompletionSource? _done;
     private (int Run, HashSet<string?> Keys)? _unseen;
 
@@ -18,7 +18,7 @@ internal sealed class PendingWrites
     {
         lock (_lock)
         {
-            _unseen = (run, [.. _pending.Select(static write => write.Key)]);
+            _unseen = (run, [.. _pendingKeys]);
         }
     }
 
@@ -46,17 +46,17 @@ internal sealed class PendingWrites
                 return null;
             }
 
-            if (_pending.Count == 0)
+            if (_pendingKeys.Count == 0)
             {
                 _done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             }
 
-            _pending.Add((run, key));
-            return RunAsync(write, run, key);
+            _pendingKeys.Add(key);
+            return RunAsync(write, key);
         }
     }
 
-    private async Task RunAsync(Func<Task> write, int run, string? key)
+    private async Task RunAsync(Func<Task> write, string? key)
     {
         try
         {
@@ -66,8 +66,8 @@ internal sealed class PendingWrites
         {
             lock (_lock)
             {
-                _pending.Remove((run, key));
-                if (_pending.Count == 0)
+                _pendingKeys.Remove(key);
+                if (_pendingKeys.Count == 0)
                 {
                     _done!.SetResult();
                 }

@@ -21,8 +21,7 @@ internal sealed class RunReports(IModuleBackend backend)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _checks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IReadOnlyDictionary<string, HealthAdvice>> _advice = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, (string Module, int Run)> _uris = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string?> _addresses = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Module, int Run, string? Uri)> _uris = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ProgressOwner> _progress = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string?> _healthExcess = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (int Events, int Bytes)> _progressTotals = new(StringComparer.Ordinal);
@@ -84,8 +83,7 @@ internal sealed class RunReports(IModuleBackend backend)
                     -Errno.Exists, $"'{name}' belongs to another module, or this module has {MaxServices} services already");
             }
 
-            _uris[name] = (module, run);
-            _addresses[name] = uri;
+            _uris[name] = (module, run, uri);
             backend.SetServiceUri(name, uri);
         }
     }
@@ -95,7 +93,7 @@ internal sealed class RunReports(IModuleBackend backend)
     {
         lock (_lock)
         {
-            return _uris.GetValueOrDefault(module).Module == module ? _addresses[module] : null;
+            return _uris.TryGetValue(module, out var service) && service.Module == module ? service.Uri : null;
         }
     }
 
@@ -163,10 +161,9 @@ internal sealed class RunReports(IModuleBackend backend)
                 backend.SetHealthChecks(module, ImmutableSortedDictionary<string, HealthCheck>.Empty);
             }
 
-            foreach (var (name, _) in _uris.Where(entry => entry.Value == (module, run)).ToList())
+            foreach (var (name, _) in _uris.Where(entry => entry.Value.Module == module && entry.Value.Run == run).ToList())
             {
                 _uris.Remove(name);
-                _addresses.Remove(name);
                 backend.SetServiceUri(name, null);
             }
         }
