@@ -104,8 +104,8 @@ class Module(MgrModule):
         wait: Annotated[int, WAIT] = 0,
     ) -> Table:
         """List the RBD images and CephFS subvolumes that use the most space"""
-        if limit < 0 or not 0 <= wait <= MAX_WAIT_S:
-            raise ErrorResponse(f"--limit must not be negative, and --wait must be from 0 to {MAX_WAIT_S}", -errno.EINVAL)
+        if limit < 0:
+            raise ErrorResponse("--limit must not be negative", -errno.EINVAL)
         rows = report.select(self._wait_for(pool, wait).sources_of(pool), namespace, match, pool)
         return report.totals(rows, by) if by else report.largest(rows, limit)
 
@@ -119,13 +119,14 @@ class Module(MgrModule):
             names = [name for name in names if name == pool or name in pools.of_file_system.get(pool, [])]
         return breakdown.table(pools, names, self._read_pool_statistic("stored"))
 
+    # The arguments have no examples, because the command lines that the help makes of them would lack -i.
     @CLIReadCommand("volume orphans")
     @ErrorResponseHandler()
     def list_orphans(
         self,
-        namespace: Annotated[Optional[str], NAMESPACE] = None,
-        pool: Annotated[Optional[str], POOL] = None,
-        wait: Annotated[int, WAIT] = 0,
+        namespace: Annotated[Optional[str], Argument(NAMESPACE.desc)] = None,
+        pool: Annotated[Optional[str], Argument(POOL.desc)] = None,
+        wait: Annotated[int, Argument(WAIT.desc)] = 0,
         inbuf: Optional[str] = None,
     ) -> Table:
         """List the ceph-csi volumes that are not in the output of 'kubectl get pv -o json', which -i FILE passes"""

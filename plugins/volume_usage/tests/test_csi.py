@@ -79,6 +79,12 @@ class Csi16Tests(ClusterTests):
         for pool in POOLS:
             self.assertEqual(sum(row["used"] for row in self.expected["images"].values() if row["data_pool"] == pool), by_pool[pool])
 
+    def test_the_help_of_orphans_suggests_no_command_line_without_the_input(self):
+        self.assertIn("volume usage --namespace shop", self.cluster.sidecar("volume usage -h"))
+        text = self.cluster.sidecar("volume orphans -h")
+        self.assertIn("-i FILE", " ".join(text.split()))
+        self.assertNotIn("volume orphans --", text)
+
     def test_orphans_are_the_volumes_that_the_list_lacks(self):
         missing, listed = self.expected["volumes"][:2], self.expected["volumes"][2:]
         items = [{"kind": "PersistentVolume", "spec": {"csi": {"volumeHandle": f"0001-0009-rook-ceph-0000000000000002-{name[-36:]}"}}}
