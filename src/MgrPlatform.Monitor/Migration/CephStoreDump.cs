@@ -84,7 +84,8 @@ internal static class CephStoreDump
         var bytes = System.Web.HttpUtility.UrlDecodeToBytes(name);
         return Utf8.IsValid(bytes) && !bytes.Contains((byte)0)
             ? Encoding.UTF8.GetString(bytes)
-            : throw new MonitorStoreException($"the key '{name}' is not UTF-8 text; remove it with 'ceph config-key rm'");
+            : throw new MonitorStoreException(
+                $"the key '{name}' is not UTF-8 text; remove it with 'ceph config-key rm KEY', where KEY has a byte for each %XX");
     }
 
     private static int ParseOffset(string line) =>
