@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Apply;
@@ -8,8 +9,8 @@ namespace MgrPlatform.Cli.Apply;
 /// <param name="Notes">What the operator should know before it runs.</param>
 internal sealed record PackageStep(JsonObject Command, byte[] Input, string Description, IReadOnlyList<string> Notes)
 {
-    /// <summary>The file has at most a quarter of this, but YAML aliases can repeat a long value a thousand times.</summary>
-    private const int MaxOptionCharacters = 1 << 20;
+    /// <summary>How a manager replies to a command of more than 1 MiB. A sidecar accepts longer ones.</summary>
+    private const string UnreadCommand = "a command must be one JSON object";
 
     /// <summary>Null if the package could not be checked yet, and the file does not give it.</summary>
     public required string? Version { get; init; }
@@ -64,6 +65,11 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
             return null;
         }
 
+        if (command.ContainsKey("option") && result.Status.StartsWith(UnreadCommand, StringComparison.Ordinal))
+        {
+            throw new ApplyException(wanted.Line, $"the options of {wanted.Name} exceed the 1 MiB that a manager accepts in one command");
+        }
+
         if (!result.IsSuccess)
         {
             if (!planned.Resolve(result))
@@ -115,11 +121,12 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
         && (bool?)info?["bundled"] == true
         && PackageVersion.IsOlder(version, than: $"{info!["version"]}");
 
+    /// <summary>No host accepts a longer value. It is refused here, because YAML aliases can repeat it a thousand times.</summary>
     private static JsonArray ListOptions(WantedModule wanted) =>
-        wanted.Options.Sum(static option => (long)option.Text!.Length) <= MaxOptionCharacters
-            ? new JsonArray([.. wanted.Options.Select(static option => (JsonNode)$"{option.Key}={option.Text}")])
-            : throw new ApplyException(
-                wanted.Line, $"the options of {wanted.Name} have more than {MaxOptionCharacters >> 20} MiB, the limit with a package");
+        wanted.Options.FirstOrDefault(static option => option.Text!.Length > OptionTable.MaxTextLength) is { } tooLong
+            ? throw new ApplyException(
+                tooLong.Line, $"the option {tooLong.Key} of {wanted.Name} is longer than {OptionTable.MaxTextLength >> 10} KiB")
+            : new JsonArray([.. wanted.Options.Select(static option => (JsonNode)$"{option.Key}={option.Text}")]);
 
     private static List<string> Review(WantedModule wanted, JsonNode preview, bool grants)
     {

@@ -9,7 +9,8 @@ namespace MgrPlatform.Modules.Options;
 /// <summary>The options of one module, its own and the four that every module has, and what values they take.</summary>
 public sealed class OptionTable
 {
-    private const int MaxTextLength = 64 * 1024;
+    public const int MaxTextLength = 64 * 1024;
+
     private static readonly ImmutableArray<string> LogLevels = ["info", "debug", "critical", "error", "warning", ""];
     private readonly string _module;
     private readonly FrozenDictionary<string, OptionDeclaration> _byName;

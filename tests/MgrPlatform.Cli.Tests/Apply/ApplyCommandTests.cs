@@ -15,6 +15,12 @@ public sealed class ApplyCommandTests : IAsyncDisposable
     private const string Dependent = "extra: {file: extra-1.mgrp, mode: act, options: {country: dk}}";
     private const string Unchanged = "0 changes made\n";
 
+    private const string Wordy = """
+        from mgr_module import MgrModule, Option
+        class Module(MgrModule):
+            MODULE_OPTIONS = [Option("o%d" % number) for number in range(20)]
+        """;
+
     private readonly ApplySite _site = new();
 
     public ApplyCommandTests()
@@ -224,8 +230,44 @@ public sealed class ApplyCommandTests : IAsyncDisposable
 
         await new ApplyPass(client, report, isDryRun: true, grants: false).RunAsync(modules);
 
-        Assert.Contains("options of greet have more than 1 MiB", Assert.Single(report.Problems).Message, StringComparison.Ordinal);
+        Assert.Contains("option o0 of greet is longer than 64 KiB", Assert.Single(report.Problems).Message, StringComparison.Ordinal);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10 << 20);
+    }
+
+    [Fact]
+    public async Task A_sidecar_upgrades_a_module_that_has_more_than_1_MiB_of_options()
+    {
+        _site.Pack("wordy", "1", template: Wordy);
+        _site.Pack("wordy", "2", template: Wordy);
+        await _site.StartAsync(isSidecar: true);
+        _site.Write("wordy: {file: wordy-1.mgrp}");
+        await _site.ApplyAsync(0);
+        WriteLongOptions("1");
+        await _site.ApplyAsync(0);
+
+        WriteLongOptions("2");
+        var run = await _site.ApplyAsync(0);
+
+        Assert.Equal("wordy: upgrade from 1 to 2\n1 change made\n", run.Output);
+    }
+
+    [Fact]
+    public async Task The_error_for_a_command_that_is_too_long_for_a_manager_names_the_options()
+    {
+        _site.Pack("wordy", "1", template: Wordy);
+        WriteLongOptions("1");
+        await _site.StartAsync(isSidecar: false);
+
+        var run = await _site.ApplyAsync(1);
+
+        Assert.Contains("options of wordy exceed the 1 MiB", run.Error, StringComparison.Ordinal);
+    }
+
+    /// <summary>The values have 1.2 MB together.</summary>
+    private void WriteLongOptions(string version)
+    {
+        var aliases = Enumerable.Range(1, 19).Select(static number => $"    o{number}: *v");
+        _site.Write(["wordy:", $"  file: wordy-{version}.mgrp", "  options:", $"    o0: &v {new string('x', 60_000)}", .. aliases]);
     }
 
     /// <summary>Hides what a manager of release 0.8 does not have. It ignores arguments that it does not know.</summary>
