@@ -66,8 +66,11 @@ internal sealed class ChangePlanner(HostEnvironment env, ModuleDirectory modules
     {
         var current = await ReadValuesAsync(module, installed.Options, cancellationToken);
         return (installed.PreviousOptions ?? [])
-            .Where(option => current?.GetValueOrDefault(option.Key) == installed.Options?.GetValueOrDefault(option.Key))
+            .Where(option => IsUnchanged(option.Key))
             .ToDictionary();
+
+        bool IsUnchanged(string name) =>
+            Installation.Abridge(current?.GetValueOrDefault(name)) == installed.Options?.GetValueOrDefault(name);
     }
 
     /// <summary>The change to store. It takes over the options of one that is not finished, because only one can be in force.</summary>

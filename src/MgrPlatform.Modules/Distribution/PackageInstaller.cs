@@ -306,7 +306,9 @@ internal sealed class PackageInstaller(
             : new Installation(Installation.CurrentFormat, package, old?.Current, Watch: NewWatch(order, module, old))
             {
                 PreviousOptions = old is null || options.Count == 0 ? null : options.Keys.ToDictionary(name => name, name => before[name]),
-                Options = old is null || options.Count == 0 ? null : options,
+                Options = old is null || options.Count == 0
+                    ? null
+                    : options.ToDictionary(static option => option.Key, static option => Installation.Abridge(option.Value)),
             };
         var change = new PackageChange(plugin, wanted, order.Data, options);
         var data = await (order.Observes

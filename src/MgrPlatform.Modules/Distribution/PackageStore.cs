@@ -17,7 +17,7 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
 
     /// <param name="installation">Null removes it.</param>
     public Task CommitAsync(string module, Installation? installation, CancellationToken cancellationToken) =>
-        PackageRecords.Installations.PutAsync(backend, module, installation, cancellationToken);
+        PackageRecords.Installations.PutAsync(backend, module, installation?.FitIntoKey(), cancellationToken);
 
     // --force: the monitors do not know yet that the standbys have it.
     public Task SetEnabledAsync(string module, bool isEnabled, CancellationToken cancellationToken) => backend.AskMonitorsAsync(

@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace MgrPlatform.Modules.Packages;
@@ -11,13 +14,19 @@ internal sealed record Installation(
 {
     public const int CurrentFormat = 1;
 
+    /// <summary>The monitors' default limit for the value of a key.</summary>
+    private const int MaxBytes = 64 * 1024;
+
+    /// <summary>A digest is longer than this, so it cannot be mistaken for a value.</summary>
+    private const int MaxLiteralLength = 32;
+
     /// <summary>The ID of the options and data that arrive with this record. mgrp 0.8 ignores it, and the next member.</summary>
     public string? Change { get; init; }
 
     /// <summary>What a rollback sets the options to that arrived with <see cref="Current"/>. Null for one that was not set.</summary>
     public Dictionary<string, string?>? PreviousOptions { get; init; }
 
-    /// <summary>The values that those options got. mgrp 0.9 ignores this and the next member.</summary>
+    /// <summary>The values that those options got, after <see cref="Abridge"/>. mgrp 0.9 ignores this and the next member.</summary>
     public Dictionary<string, string?>? Options { get; init; }
 
     /// <summary>The version that the last change has undone, if that was a manual or an automatic rollback.</summary>
@@ -28,4 +37,17 @@ internal sealed record Installation(
 
     /// <summary>The checksum of the package that a plugin's folder was unpacked from. For other folders it is just a name.</summary>
     public static string ChecksumOf(string folder) => Path.GetFileName(Path.GetDirectoryName(folder)) ?? "";
+
+    /// <summary>Replaces a long value with its digest, which is enough to notice a later change.</summary>
+    public static string? Abridge(string? value) => value is { Length: > MaxLiteralLength }
+        ? $"sha256:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(value)), 0, 16)}"
+        : value;
+
+    /// <summary>
+    /// Omits the new values of the options if the record would not fit into a key with them, so that they never prevent an upgrade. A
+    /// rollback then restores all earlier values, as it does for a record of mgrp 0.9.
+    /// </summary>
+    public Installation FitIntoKey() => JsonSerializer.SerializeToUtf8Bytes(this, PackageJson.Default.Installation).Length <= MaxBytes
+        ? this
+        : this with { Options = null, Watch = Watch is null ? null : Watch with { OlderValues = null } };
 }

@@ -10,6 +10,9 @@ namespace MgrPlatform.Modules.Tests.Packages;
 public sealed class UpgradeOptionTests
 {
     private const string Days = "mgr/hello/days";
+    private const string Hosts = "mgr/hello/hosts";
+    private const string Record = "mgr/.packages/modules/hello";
+    private const int MaxRecordLength = 64 * 1024; // The monitors' default limit for a key.
 
     private const string Declared = """
         MODULE_OPTIONS = [{'name': 'days', 'type': 'int', 'default': 30, 'max': 400}, {'name': 'token', 'secret': True}, {'name': 'hosts'}]
@@ -45,6 +48,44 @@ public sealed class UpgradeOptionTests
         await ServedAsync(host, "7;30;365;");
         Assert.Equal([$"{Days}=365", "mgr/hello/log_level=info"], Options(host));
         Assert.Matches("previous values again: hosts\n.*keep their values: days$", result.Status);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_long_value_can_replace_another_one_and_is_rolled_back_unless_it_was_changed(bool isChanged)
+    {
+        const int Length = 40_000;
+        var (old, next, changed) = (new string('a', Length), new string('b', Length), new string('b', Length - 1) + "c");
+        await using var host = await StartAsync();
+        await host.Test.Backend.SetOptionAsync(Hosts, old, TestContext.Current.CancellationToken);
+
+        await host.AskAsync($"module upgrade hello --option hosts={next}", Package(host, "1.1.0"));
+
+        Assert.InRange(host.Test.Backend.Store[Record].Length, Length, MaxRecordLength);
+        await StoredAsync(host, next, Hosts);
+        await host.Test.Backend.SetOptionAsync(Hosts, isChanged ? changed : next, TestContext.Current.CancellationToken);
+        var result = await host.SayAsync("module rollback hello");
+        Assert.Contains(isChanged ? "keep their values: hosts" : "previous values again: hosts", result.Status, StringComparison.Ordinal);
+        await StoredAsync(host, isChanged ? changed : old, Hosts);
+    }
+
+    [Fact]
+    public async Task A_record_without_space_for_the_new_values_is_stored_and_rolled_back_without_them()
+    {
+        var names = Enumerable.Range(0, 500).Select(static number => $"o{number}").ToList();
+        var declared = $"MODULE_OPTIONS = [{string.Join(", ", names.Select(static name => $"{{'name': '{name}'}}"))}]";
+        string Arguments(char letter) => string.Join(' ', names.Select(name => $"--option {name}={new string(letter, 100)}"));
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync($"module install {Arguments('a')}", host.Package("1.0.0", more: declared));
+
+        await host.AskAsync($"module upgrade hello {Arguments('b')}", host.Package("1.1.0", more: declared));
+
+        Assert.InRange(host.Test.Backend.Store[Record].Length, 50_000, MaxRecordLength);
+        string[] keys = [.. names.Select(static name => $"mgr/hello/{name}")];
+        await StoredAsync(host, new string('b', 100), keys);
+        await host.AskAsync("module rollback hello");
+        await StoredAsync(host, new string('a', 100), keys);
     }
 
     [Theory]
@@ -129,6 +170,13 @@ public sealed class UpgradeOptionTests
         version, more: Declared, fields: $$""" "store_version": {{storeVersion}}, "level": "0.9", "capabilities": {"store": ["*"]} """);
 
     private static string[] Options(PackageHost host) => [.. host.Test.Backend.Options.Select(static pair => $"{pair.Key}={pair.Value}")];
+
+    /// <summary>A command can return before the manager has written the options that arrived with it.</summary>
+    private static Task<int> StoredAsync(PackageHost host, string value, params string[] keys) => Eventually.SeeAsync(
+        () => keys.Count(key => host.Test.Backend.Options.GetValueOrDefault(key) == value),
+        count => count == keys.Length,
+        "the options to be stored",
+        TestContext.Current.CancellationToken);
 
     /// <param name="pattern">The values of the option with which each <c>serve</c> has begun.</param>
     private static Task<string> ServedAsync(PackageHost host, string pattern) => Eventually.SeeAsync(
