@@ -6,8 +6,9 @@ namespace MgrPlatform.Modules.Sandbox;
 /// </summary>
 internal sealed class CertificateFiles
 {
-    private const int MaxEntries = 4096, MaxDepth = 8, MaxFileBytes = 4 << 20, MaxTotalBytes = 32 << 20;
+    private const int MaxEntries = 65_536, MaxDepth = 8, MaxTotalBytes = 256 << 20;
 
+    private readonly byte[] _block = new byte[64 << 10];
     private int _entriesLeft;
     private long _bytesLeft;
 
@@ -32,10 +33,29 @@ internal sealed class CertificateFiles
 
     public List<string> Listable { get; } = [];
 
+    private static ReadOnlySpan<byte> PemKeyLabel => "PRIVATE KEY-----"u8;
+
     /// <summary>In DER, a key and a PKCS #12 file are a sequence that starts with a version number. A certificate is not.</summary>
-    private static bool HasKey(ReadOnlySpan<byte> content) =>
-        content.IndexOf("PRIVATE KEY-----"u8) >= 0
-        || content is [0x30, <= 0x80, 2, 1, ..] or [0x30, 0x81, _, 2, 1, ..] or [0x30, 0x82, _, _, 2, 1, ..];
+    private static bool BeginsDerKey(ReadOnlySpan<byte> content) => content
+        is [0x30, <= 0x80, 2, 1, ..] or [0x30, 0x81, _, 2, 1, ..] or [0x30, 0x82, _, _, 2, 1, ..]
+        or [0x30, 0x83, _, _, _, 2, 1, ..] or [0x30, 0x84, _, _, _, _, 2, 1, ..];
+
+    private bool HasKey(FileStream file, long length)
+    {
+        // The blocks overlap, so that a label at the end of one is whole in the next.
+        for (long start = 0; start < length; start += _block.Length - PemKeyLabel.Length)
+        {
+            var block = _block.AsSpan(0, (int)Math.Min(_block.Length, length - start));
+            file.Position = start;
+            file.ReadExactly(block);
+            if (block.IndexOf(PemKeyLabel) >= 0 || (start == 0 && BeginsDerKey(block)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <returns>True if it is known to have no key. Otherwise its harmless entries have been added to <see cref="Readable"/>.</returns>
     private bool Inspect(DirectoryInfo directory, int depth)
@@ -86,16 +106,14 @@ internal sealed class CertificateFiles
                 return true; // This includes a FIFO, which would block when it is opened.
             }
 
-            if (file.Length > Math.Min(MaxFileBytes, _bytesLeft))
+            if (file.Length > _bytesLeft)
             {
                 return false;
             }
 
             _bytesLeft -= file.Length;
-            var content = new byte[file.Length];
             using var stream = file.OpenRead();
-            stream.ReadExactly(content);
-            return !HasKey(content);
+            return !HasKey(stream, file.Length);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
