@@ -3,6 +3,7 @@ import re
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from qualification import ROOT
 from releases import folders, session, shipped, version_of
@@ -16,6 +17,14 @@ class AddingTests(unittest.TestCase):
         allowed = [f'{major}.{minor}.{patch}', f'{major}.{minor}.{patch + 1}', f'{major}.{minor + 1}.0', f'{major + 1}.0.0']
 
         self.assertIn(version, allowed, 'run .ci/add-release for the last release')
+
+    def test_release_0_10_follows_release_0_9(self) -> None:
+        versions = ['0.9.0', '0.10.0', '1.0.0']
+        with tempfile.TemporaryDirectory() as stored, mock.patch('releases.STORED', Path(stored)):
+            for version in versions:
+                Path(stored, version).mkdir()
+
+            self.assertEqual(versions, [folder.name for folder in folders()])
 
     def test_only_released_dotnet_members_become_shipped(self) -> None:
         with tempfile.TemporaryDirectory() as folder:

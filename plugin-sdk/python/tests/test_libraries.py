@@ -187,6 +187,7 @@ class Libraries(unittest.TestCase):
 
     def test_the_test_host_takes_the_level_from_the_manifest(self):
         for manifest, expected in [('{}', False), ('{"level": "0.7"}', True), ('{"requires": {"mgrp": "<2, >= 0.7"}}', True),
-                                   ('{"requires": {"mgrp": ">=0.3 < 0.9"}}', False)]:
+                                   ('{"requires": {"mgrp": ">=0.3 < 0.9"}}', False), ('{"requires": {"mgrp": ">=0.10"}}', True),
+                                   ('{"requires": {"mgrp": ">=0.1 < 0.10"}}', False)]:
             folder = self.plugins.write("sample", {"plugin.json": manifest})
             self.assertEqual(expected, "libraries_first" in level_rules(folder), manifest)

@@ -23,6 +23,7 @@ public sealed class ModuleLevelTests : IDisposable
     [InlineData(""" "$schema": "urn:mgrp:level:0.7" """, "0.7", false)]
     [InlineData(""" "$schema": 7, "requires": {"mgrp": ">=0.3, <0.9, !=0.7"} """, "0.6", true)]
     [InlineData(""" "requires": {"mgrp": "<2, >0.6"} """, "0.7", false)]
+    [InlineData(""" "requires": {"mgrp": ">=0.10"} """, "0.7", false)]
     [InlineData(""" "requires": {"mgrp": ">=0.12"} """, "0.7", false)]
     [InlineData(""" "requires": {"mgrp": ">=0.1, <0.10"} """, "0.6", true)]
     public void The_manifest_gives_the_level(string fields, string expected, bool isAssumed)

@@ -8,6 +8,8 @@ public sealed class VersionChoiceTests
     [Theory]
     [InlineData("v1.0.0 v1.1.0 v1.2.0")]
     [InlineData("0.9.0 v1.0.0 V1.0.1 release-1.1")]
+    [InlineData("0.1.0 0.9.0 0.10.0 1.0.0")]
+    [InlineData("0.9.0-dev.99 0.10.0-dev.9 0.10.0-dev.10 0.10.0")]
     [InlineData("1 1.0.1 1.9 1.10 1.10.0.0.1 20000000000000000000000")]
     [InlineData("1.0~rc1 1.0~rc2 1.0~rc10 1.0")]
     [InlineData("1.0.dev3 1.0a1 1.0b2 1.0rc1 1.0 1.0.post1 1.0.post2 1.0.1")]
