@@ -11,13 +11,14 @@ import functools
 import logging
 
 from . import read_balance
+from .compat_weights import with_compat_weights
 from .errors import HostError
 from .host import current
 from .pg_mappings import PgMappings
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Dict, Iterable, List, Optional, Tuple
+    from typing import Any, Callable, Dict, Iterable, List, Optional, Tuple
 
 _FIXED = 65536.0  # weights of the crush map are 16.16 fixed point
 _BEFORE_PRIMARIES = ("pacific", "quincy")
@@ -74,13 +75,16 @@ class BasePyOSDMapIncremental:
     def __init__(self, epoch: int):
         self._epoch = epoch
         self._draft = Draft()
+        self._crush: "Optional[Callable[[], Any]]" = None
 
     def _get_epoch(self) -> int:
         return self._epoch
 
     def _dump(self) -> "Dict[str, Any]":
         items = sorted(self._draft.upmap_items.items())
+        weights = self._draft.compat_weights
         return {
+            **({"crush": with_compat_weights(self._crush(), weights)} if weights and self._crush else {}),
             "epoch": self._epoch, "new_pools": [], "old_pools": [], "new_up_osds": [],
             "new_weight": [{"osd": osd, "weight": weight} for osd, weight in sorted(self._draft.weights.items())],
             "new_pg_temp": [], "primary_temp": [], "new_pg_upmap": [], "old_pg_upmap": [],
@@ -133,7 +137,9 @@ class BasePyOSDMap:
         return {osd["osd"]: osd.get("primary_affinity", 1.0) for osd in self._document.get("osds", ())}
 
     def _new_incremental(self) -> "Any":
-        return _face("OSDMapIncremental", BasePyOSDMapIncremental)(self._get_epoch() + 1)
+        inc = _face("OSDMapIncremental", BasePyOSDMapIncremental)(self._get_epoch() + 1)
+        inc._crush = self._crush
+        return inc
 
     def _apply_incremental(self, inc: BasePyOSDMapIncremental) -> "Any":
         document = dict(self._document, epoch=inc._get_epoch())
