@@ -11,6 +11,9 @@ internal sealed class GarbageLimit
 
     private const long MinAllowanceBytes = 24 << 20;
 
+    /// <summary>A smaller heap is not worth a recheck.</summary>
+    private const long MinRecheckBytes = 64 << 20;
+
     /// <summary>The share of the time that the collections may take in the long run.</summary>
     private const double TimeShare = 0.03;
 
@@ -22,6 +25,13 @@ internal sealed class GarbageLimit
     private long _latestBytes;
     private TimeSpan _credit = MaxCredit;
     private TimeSpan _creditedAt;
+
+    // The size that has outlasted all rechecks, and so is the daemon's own data.
+    private long _confirmedBytes;
+    private int _quietPeriods;
+
+    /// <summary>The periods of ten seconds after which to collect again. .NET frees a pooled array only after a minute without use.</summary>
+    public static int[] Rechecks { get; } = [1, 2, 9, 10];
 
     /// <summary>Takes a measurement. Returns whether the heap has grown enough that <see cref="IsDue"/> can be true.</summary>
     public bool HasGrownTo(long heapBytes)
@@ -50,6 +60,24 @@ internal sealed class GarbageLimit
         _credit -= pause;
         _latestBytes = heapBytes;
         _quietBytes = isBusy ? Math.Min(_quietBytes, heapBytes) : heapBytes;
+    }
+
+    /// <summary>
+    /// A burst that only pauses looks quiet, so a collection can take its data for the daemon's own. An idle daemon would then keep that
+    /// memory for good. Call this every ten seconds; it returns whether to collect again, to measure such growth once more.
+    /// </summary>
+    /// <param name="allocatedBytes">What the daemon has allocated since the last call.</param>
+    public bool IsRecheckDue(long allocatedBytes)
+    {
+        if (_quietBytes <= Math.Max(MinRecheckBytes, WithAllowance(_confirmedBytes)) || _quietPeriods == Rechecks[^1])
+        {
+            _confirmedBytes = _quietPeriods == Rechecks[^1] ? _quietBytes : Math.Min(_confirmedBytes, _quietBytes);
+            _quietPeriods = 0;
+            return false;
+        }
+
+        // Only quiet periods count, so that a long burst does not use up the rechecks.
+        return allocatedBytes < _quietBytes / 4 && Rechecks.Contains(++_quietPeriods);
     }
 
     private static long WithAllowance(long bytes) => bytes + Math.Max(MinAllowanceBytes, bytes / 3);

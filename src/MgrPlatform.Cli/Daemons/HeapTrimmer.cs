@@ -18,9 +18,6 @@ internal sealed class HeapTrimmer : IDisposable
     /// <summary>A daemon that has allocated more than this since the last check is still busy.</summary>
     private const long QuietBytes = 8 << 20;
 
-    /// <summary>The checks at which a requested trim collects. .NET frees a pooled array only after a minute without use.</summary>
-    private static readonly int[] RequestedChecks = [1, 2, 9, 10];
-
     /// <summary>A daemon that has allocated more than this during <see cref="BurstPeriod"/> is in a burst.</summary>
     private const long BurstBytes = 4 << 20;
 
@@ -71,7 +68,9 @@ internal sealed class HeapTrimmer : IDisposable
         lock (_lock)
         {
             var hasGrown = heap.TotalCommittedBytes - _trimmedBytes > MinGrowthBytes;
-            if (isRequested || (hasGrown && _allocated - before < QuietBytes && heap.HeapSizeBytes - heap.FragmentedBytes < MaxHeapBytes))
+            var isSmallAndQuiet = _allocated - before < QuietBytes && heap.HeapSizeBytes - heap.FragmentedBytes < MaxHeapBytes;
+            var isRecheck = _limit.IsRecheckDue(_allocated - before);
+            if (isRequested || isRecheck || (hasGrown && isSmallAndQuiet))
             {
                 Collect(isBusy: false);
             }
@@ -136,6 +135,6 @@ internal sealed class HeapTrimmer : IDisposable
     {
         private int _checks;
 
-        public bool IsDue() => RequestedChecks.Contains(++_checks) && mayPause();
+        public bool IsDue() => GarbageLimit.Rechecks.Contains(++_checks) && mayPause();
     }
 }

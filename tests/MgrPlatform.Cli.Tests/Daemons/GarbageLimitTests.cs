@@ -41,6 +41,30 @@ public sealed class GarbageLimitTests
         Assert.True(_limit.IsDue(100 * MiB, isBusy: true, TimeSpan.Zero));
     }
 
+    [Theory]
+    [InlineData(50, 800, new[] { 1, 2, 9, 10 })]
+    [InlineData(50, 250, new[] { 1, 2, 9, 10 })]
+    [InlineData(20, 64, new int[0])]
+    [InlineData(600, 700, new int[0])]
+    public void Growth_that_a_quiet_collection_has_kept_is_measured_again_a_few_times(long before, long after, int[] periods)
+    {
+        Settle(before);
+        _limit.Collected(after * MiB, isBusy: false, TimeSpan.Zero);
+
+        Assert.Equal(periods, Settle(after));
+    }
+
+    [Fact]
+    public void Rechecks_wait_for_the_end_of_a_burst_and_stop_when_its_data_is_gone()
+    {
+        Settle(100);
+        _limit.Collected(800 * MiB, isBusy: false, TimeSpan.Zero);
+
+        Assert.DoesNotContain(true, Enumerable.Range(0, 50).Select(_ => _limit.IsRecheckDue(400 * MiB)));
+        Assert.True(_limit.IsRecheckDue(10 * MiB));
+        Assert.Empty(Settle(100));
+    }
+
     [Fact]
     public void Endless_garbage_pauses_the_daemon_for_three_percent_of_the_time()
     {
@@ -56,5 +80,12 @@ public sealed class GarbageLimitTests
         }
 
         Assert.InRange(paused.TotalSeconds, 30, 31.5);
+    }
+
+    /// <summary>Runs an idle daemon with this much live data, and returns the periods in which it collects again.</summary>
+    private int[] Settle(long liveMib)
+    {
+        _limit.Collected(liveMib * MiB, isBusy: false, TimeSpan.Zero);
+        return [.. Enumerable.Range(1, 100).Where(_ => _limit.IsRecheckDue(allocatedBytes: 0))];
     }
 }
