@@ -115,13 +115,12 @@ public sealed class Confinement
         string[] missing = Directory.Exists(data) ? [] : [data];
         var hasNetwork = !Sandbox.Connect.IsEmpty || !Sandbox.Listen.IsEmpty;
         string[] network = hasNetwork ? [.. RuntimePaths.Network, .. RuntimePaths.CertificatesOf(plan.InterpreterFiles)] : [];
-        var visible = new CertificateFiles(network);
-        Files = GrantedFiles.Of([.. Sandbox.Read.Paths, .. Sandbox.Write.Paths, .. visible.Readable, .. visible.Listable, .. missing]);
+        Files = GrantedFiles.Of([.. Sandbox.Read.Paths, .. Sandbox.Write.Paths, .. network, .. missing]);
         Rules.AllowReading([.. RuntimePaths.System, .. RuntimePaths.CodeOf(Plugin, plan, _options)], mayExecute: true);
         var openSsl = new OpenSslFiles(environment, plan.InterpreterFiles.OpenSsl);
         var timeZones = RuntimePaths.TimeZonesOf(plan.InterpreterFiles);
-        Rules.AllowReading([.. RuntimePaths.Settings, .. timeZones, .. openSsl.Files, .. visible.Readable], mayExecute: false);
-        Rules.AllowListing([.. openSsl.Directories, .. visible.Listable]);
+        Rules.AllowReading([.. RuntimePaths.Settings, .. timeZones, .. openSsl.Files, .. network], mayExecute: false);
+        Rules.AllowListing(openSsl.Directories);
         Rules.AllowReading(Sandbox.Read.Paths, Sandbox.Programs);
         Rules.AllowWriting([data, "/dev/null", .. Sandbox.Write.Paths], Sandbox.Programs);
         Rules.AllowConnecting(runDirectory);

@@ -19,17 +19,12 @@ public sealed class SandboxEnvironmentTests : IDisposable
         CheckAsync("""{"network": {"connect": [443]}}""", expected: "readable,http://proxy.invalid,1");
 
     [Fact]
-    public async Task A_private_key_in_a_CA_directory_stays_hidden()
+    public async Task A_CA_is_readable_even_if_its_file_also_has_a_key()
     {
         var token = TestContext.Current.CancellationToken;
         using var key = System.Security.Cryptography.ECDsa.Create();
-        TestModuleHost.WriteFile(_folder, "certs", "ca.pem", "certificate");
-        TestModuleHost.WriteFile(_folder, "certs", "large.pem", new string('x', 5 << 20));
-        TestModuleHost.WriteFile(_folder, "certs/inner", "ca.pem", "certificate");
-        TestModuleHost.WriteFile(_folder, "certs/inner", "key.pem", key.ExportPkcs8PrivateKeyPem());
-        await File.WriteAllBytesAsync($"{_folder}/certs/key.der", key.ExportPkcs8PrivateKey(), token);
+        TestModuleHost.WriteFile(_folder, "certs", "ca.pem", $"certificate\n{key.ExportPkcs8PrivateKeyPem()}");
         File.CreateSymbolicLink($"{_folder}/certs/ca.0", "ca.pem");
-        File.CreateSymbolicLink($"{_folder}/certs/key.0", "inner/key.pem");
         TestModuleHost.WriteFile(_folder, "probe", "plugin.json", """
             {"name": "probe", "language": "python", "sandbox": {"network": {"connect": [443]}}}
             """);
@@ -56,7 +51,7 @@ public sealed class SandboxEnvironmentTests : IDisposable
         var run = await TestKit.Processes.ToolRun.RunAsync(start, token);
 
         Assert.True(run.ExitCode == 0, run.Everything);
-        Assert.Contains("option   ca (str, default ca.0 ca.pem inner/ca.pem)", run.Output, StringComparison.Ordinal);
+        Assert.Contains("option   ca (str, default ca.0 ca.pem)", run.Output, StringComparison.Ordinal);
     }
 
     private async Task CheckAsync(string sandbox, string expected)

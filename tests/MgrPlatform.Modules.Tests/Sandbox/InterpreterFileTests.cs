@@ -66,50 +66,6 @@ public sealed class InterpreterFileTests : IDisposable
         Assert.NotEmpty(files.TimeZones);
     }
 
-    [Fact]
-    public void A_CA_directory_without_a_key_is_granted_whole_so_that_a_later_CA_is_readable()
-    {
-        TestModuleHost.WriteFile(_folder, "inner", "ca.pem", "certificate");
-
-        Assert.Equal([_folder], new Modules.Sandbox.CertificateFiles([_folder]).Readable);
-    }
-
-    [Fact]
-    public void A_CA_directory_with_a_large_bundle_and_thousands_of_files_is_granted_whole()
-    {
-        File.WriteAllBytes(Path.Combine(_folder, "bundle.pem"), new byte[40 << 20]);
-        for (var number = 0; number < 5000; number++)
-        {
-            File.WriteAllText(Path.Combine(_folder, $"{number}.pem"), "certificate");
-        }
-
-        Assert.Equal([_folder], new Modules.Sandbox.CertificateFiles([_folder]).Readable);
-    }
-
-    /// <summary>The file is read in blocks of 64 KiB, so the first two labels lie across the end of a block.</summary>
-    [Theory]
-    [InlineData((64 << 10) - 15)]
-    [InlineData((64 << 10) - 1)]
-    [InlineData(5 << 20)]
-    public void A_key_anywhere_in_a_large_file_hides_that_file(int offset)
-    {
-        var certificate = Path.Combine(_folder, "ca.pem");
-        File.WriteAllText(certificate, "certificate");
-        File.WriteAllBytes(Path.Combine(_folder, "bundle.pem"), [.. new byte[offset], .. "PRIVATE KEY-----"u8]);
-
-        Assert.Equal([certificate], new Modules.Sandbox.CertificateFiles([_folder]).Readable);
-    }
-
-    [Theory]
-    [InlineData("3083500000020103")]
-    [InlineData("308401000000020103")]
-    public void A_PKCS_12_file_is_hidden_although_its_length_needs_more_than_two_bytes(string header)
-    {
-        File.WriteAllBytes(Path.Combine(_folder, "store.p12"), Convert.FromHexString(header));
-
-        Assert.Empty(new Modules.Sandbox.CertificateFiles([_folder]).Readable);
-    }
-
     private string WriteShim(params string[] lines)
     {
         var python = Interpreter.Find("python3", PythonPlanner.Question)!;
