@@ -37,16 +37,16 @@ class Module(MgrModule):
         self._is_stopping = False
 
     @CLIWriteCommand("maintenance add")
-    def add(self, window_name: Name, days: Days, at: Time, duration: Duration,
+    def add(self, name: Name, days: Days, at: Time, duration: Duration,
             flags: Flags = "noout", timezone: Zone = "UTC") -> HandleCommandResult:
         """Add or replace a weekly window, such as: patching sat,sun 02:00 4h"""
-        if window_name == MANUAL or not re.fullmatch("[A-Za-z0-9_.-]{1,64}", window_name):
-            return HandleCommandResult(-errno.EINVAL, "", f"invalid name '{window_name}'; use letters, digits and _.-, and not '{MANUAL}'")
+        if name == MANUAL or not re.fullmatch("[A-Za-z0-9_.-]{1,64}", name):
+            return HandleCommandResult(-errno.EINVAL, "", f"invalid name '{name}'; use letters, digits and _.-, and not '{MANUAL}'")
         try:
             window = Window.weekly(days, at, duration, flags, timezone)
         except ValueError as error:
             return HandleCommandResult(-errno.EINVAL, "", str(error))
-        return self._save(window_name, window)
+        return self._save(name, window)
 
     @CLIWriteCommand("maintenance start")
     def start(self, duration: Duration, flags: Flags = "noout") -> HandleCommandResult:
@@ -69,14 +69,14 @@ class Module(MgrModule):
         return HandleCommandResult(stderr=f"closed {', '.join(closed)}" if closed else "no window is open")
 
     @CLIWriteCommand("maintenance rm")
-    def remove(self, window_name: Name) -> HandleCommandResult:
+    def remove(self, name: Name) -> HandleCommandResult:
         """Remove a window, and close it if it is open"""
         with self._lock:
-            if window_name not in self._windows():
-                return HandleCommandResult(stderr=f"window '{window_name}' does not exist")
-            self.set_store(f"window/{window_name}", None)
+            if name not in self._windows():
+                return HandleCommandResult(stderr=f"window '{name}' does not exist")
+            self.set_store(f"window/{name}", None)
             self.reconcile()
-        return HandleCommandResult(stderr=f"removed window '{window_name}'")
+        return HandleCommandResult(stderr=f"removed window '{name}'")
 
     @CLIReadCommand("maintenance ls")
     def ls(self) -> Table:
