@@ -36,7 +36,7 @@ def _account(pools: Pools, pool: str, stored: Optional[int]) -> dict[str, Any]:
             parts[part] += size
 
     result: dict[str, Any] = {"pool": pool, "stored": stored, **parts}
-    result["age"] = max((row.age for row in rows if row.age is not None), default=None)
+    result["age"] = max((max(row.age, row.listing_age or 0) for row in rows if row.age is not None), default=None)
     notes = _describe_unknown(rows)
     if any(row.volume.in_snapshots is None for row in rows):
         result["snapshots"] = parts["snapshots"] or None
@@ -52,7 +52,7 @@ def _account(pools: Pools, pool: str, stored: Optional[int]) -> dict[str, Any]:
         result.update(remainder=max(0, difference), excess=max(0, -difference))
         if abs(difference) > max(_TOLERANCE * stored, _TOLERANCE_BYTES):
             notes.append(_explain(difference, "cephfs" if any(source.kind == "cephfs" for source in sources) else "rbd"))
-    if any(row.volume.is_trashed and row.volume.snapshots for row in rows):
+    if any(row.volume.is_trashed and (row.volume.snapshots or row.volume.hidden_snapshots) for row in rows):
         notes.append("the trash has images with snapshots, which VolumeSnapshots or clones may still need")
     return {**result, "note": "; ".join(notes) or None}
 
@@ -73,7 +73,7 @@ def _describe_unknown(rows: list[Row]) -> list[str]:
     }
     notes = [text.format(count) for text, count in counts.items() if count]
     unknown = next((row.volume for row in rows if row.volume.used is None and row.volume.note), None)
-    return [*notes, f"for example {unknown.name}: {unknown.note}"] if unknown else notes
+    return [*notes, f"for example {unknown.name}: {unknown.remark or unknown.note}"] if unknown else notes
 
 
 def _explain(difference: int, kind: str) -> str:

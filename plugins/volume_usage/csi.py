@@ -14,7 +14,10 @@ _NAME = re.compile(rf"(?P<volume>.*(?P<uuid>{UUID}))(?P<temporary>-temp)?")
 
 class Identity(NamedTuple):
     role: Role
+    # What the volume's own metadata or journal entry names.
     owner: Owner
+    # As far as the volume itself shows it. The rest of a helper image's comes from the volume that it serves.
+    created_for: Owner
     # The name of the volume that a helper image was created for.
     serves: Optional[str] = None
 
@@ -22,28 +25,29 @@ class Identity(NamedTuple):
 def identify(name: str, metadata: Mapping[str, str], journal: Any) -> Identity:
     """`metadata` is that of the image or subvolume, and `journal` is the I/O context that has ceph-csi's journal."""
     snapshot_namespace = metadata.get(_PREFIX + "volumesnapshot/namespace")
-    owner = Owner(metadata.get(_PREFIX + "pvc/namespace") or snapshot_namespace,
+    named = Owner(metadata.get(_PREFIX + "pvc/namespace") or snapshot_namespace,
                   metadata.get(_PREFIX + "pvc/name"), metadata.get(_PREFIX + "pv/name"))
+    owner = named if named.namespace else Owner()
     parts = _NAME.fullmatch(name)
     if not parts:
-        return Identity(Role.OTHER, owner)
+        return Identity(Role.OTHER, owner, owner)
     if parts["temporary"]:
         # Any metadata was copied from the clone's source, which is another claim.
-        return Identity(Role.TEMPORARY, Owner(), parts["volume"])
+        return Identity(Role.TEMPORARY, owner, Owner(), parts["volume"])
 
-    if not name.startswith("csi-snap-"):
-        if owner.claim:
-            return Identity(Role.VOLUME, owner)
-        # Without its option --setmetadata, ceph-csi writes only the journal, which lacks the claim's name.
-        entry = _read_journal(journal, f"csi.volume.{parts['uuid']}")
-        if entry or name.startswith("csi-vol-"):
-            return Identity(Role.VOLUME, Owner(entry.get("csi.volume.owner", owner.namespace), None, entry.get("csi.volname")))
+    # Without its option --setmetadata, ceph-csi writes only the journal, which lacks the claim's name.
+    entry = {} if owner.claim else _read_journal(journal, f"csi.volume.{parts['uuid']}")
+    journaled = Owner(entry.get("csi.volume.owner", named.namespace), None, entry.get("csi.volname"))
+    if not owner.namespace:
+        owner = journaled
+    if not name.startswith("csi-snap-") and (named.claim or entry or name.startswith("csi-vol-")):
+        return Identity(Role.VOLUME, owner, named if named.claim else journaled)
 
     # ceph-csi stores a VolumeSnapshot of an image as another image.
     entry = _read_journal(journal, f"csi.snap.{parts['uuid']}")
     if entry or snapshot_namespace or name.startswith("csi-snap-"):
-        return Identity(Role.SNAPSHOT, Owner(owner.namespace or entry.get("csi.volume.owner")), entry.get("csi.source"))
-    return Identity(Role.OTHER, owner)
+        return Identity(Role.SNAPSHOT, owner, Owner(named.namespace or entry.get("csi.volume.owner")), entry.get("csi.source"))
+    return Identity(Role.OTHER, owner, owner)
 
 
 def _read_journal(journal: Any, entry: str) -> dict[str, str]:

@@ -1,21 +1,30 @@
 """Reads the RBD images of a pool, with all their snapshots."""
 
+import logging
 import struct
+import time
 from collections import defaultdict
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import timezone
-from typing import Any, Callable, Iterator, NamedTuple, Optional
+from functools import partial
+from typing import Any, Callable, Generator, Iterator, NamedTuple, Optional, Union
 
 import rados
 import rbd
 
 from . import csi, objects
 from .objects import Found, Layout, TooManyObjects, Usage
-from .volume import Role, Step, Volume, failed, unreadable
+from .volume import IN_TRASH, Count, Role, Step, Volume, explain, unreadable
 
 _PAGE = 500
 # A trash entry begins with its version, length and source, and then has the length of the image's name.
 _TRASH_HEADER = struct.Struct("<7xI")
+_NO_FAST_DIFF = "has no fast-diff"
+_INVALID_MAP = "needs 'rbd object-map rebuild'"
+_ROLES = {Role.SNAPSHOT: "holds a VolumeSnapshot", Role.TEMPORARY: "temporary image of a clone"}
+
+_log = logging.getLogger(__name__)
 
 
 class ScanLimit(NamedTuple):
@@ -52,8 +61,8 @@ def read_pool(cluster: Any, pool: str, find_limit: Callable[[], ScanLimit]) -> I
             for image in images:
                 if image.volume.used is None:
                     uncounted[image.layout.pool].append(image)
-    for data_pool, images in uncounted.items():
-        yield from _scan(cluster, data_pool, images, find_limit())
+    if uncounted:
+        yield partial(_list_pools, cluster, uncounted, find_limit)
 
 
 def _read_namespace(cluster: Any, ioctx: Any, namespace: str, images: list[Image]) -> Iterator[Volume]:
@@ -117,9 +126,15 @@ def _read_image(cluster: Any, ioctx: Any, namespace: str, name: str, entry: Entr
 
     try:
         with opened:
-            image = _describe(opened, ioctx, name, entry, _read_layout(cluster, opened, namespace))
-            if _has_valid_maps(opened, image.layout):
-                image.volume = _with_usage(image.volume, objects.read_maps(ioctx, entry.id, image.layout))
+            snapshots = list(opened.list_snaps())
+            image = _describe(opened, ioctx, name, entry, _read_layout(cluster, opened, namespace, snapshots), snapshots)
+            volume = image.volume
+            if problem := _check_maps(opened, image.layout):
+                image.volume = replace(volume, note=problem, remark="its objects are being counted", listing_prefix=image.layout.prefix)
+            else:
+                usage = objects.read_maps(ioctx, entry.id, image.layout)
+                image.volume = replace(volume, used=usage.total, in_snapshots=usage.in_snapshots, remark=_ROLES.get(volume.role),
+                                       note=IN_TRASH if entry.is_trashed else None)
             return image
     except (rbd.ImageNotFound, rados.ObjectNotFound):
         # The image or one of its snapshots was deleted meanwhile. Opening it again shows which.
@@ -128,43 +143,44 @@ def _read_image(cluster: Any, ioctx: Any, namespace: str, name: str, entry: Entr
         return _read_image(cluster, ioctx, namespace, name, entry, may_retry=False)
 
 
-def _read_layout(cluster: Any, opened: Any, namespace: str) -> Layout:
-    snapshots = sorted((snapshot["id"], snapshot["size"]) for snapshot in opened.list_snaps())
+def _read_layout(cluster: Any, opened: Any, namespace: str, snapshots: list[dict[str, Any]]) -> Layout:
     return Layout(
         pool=cluster.pool_reverse_lookup(opened.data_pool_id()),
         namespace=namespace,
         prefix=opened.block_name_prefix(),
         object_size=opened.stat()["obj_size"],
         stripe_count=opened.stripe_count() or 1,
-        states=[*snapshots, (rados.LIBRADOS_SNAP_HEAD, opened.size())])
+        states=[*sorted((snapshot["id"], snapshot["size"]) for snapshot in snapshots), (rados.LIBRADOS_SNAP_HEAD, opened.size())])
 
 
-def _describe(opened: Any, ioctx: Any, name: str, entry: Entry, layout: Layout) -> Image:
+def _describe(opened: Any, ioctx: Any, name: str, entry: Entry, layout: Layout, snapshots: list[dict[str, Any]]) -> Image:
     identity = csi.identify(entry.name, dict(opened.metadata_list()) if entry.id else {}, ioctx)
     try:
         parent_id = opened.parent_id()
     except rbd.ImageNotFound:
         parent_id = None
+    visible = sum(snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER for snapshot in snapshots)
     volume = Volume(
-        name, identity.owner, size=opened.size(), snapshots=len(layout.states) - 1, note="its objects are being counted",
-        is_provisional=True, data_pool=layout.pool, role=identity.role, is_trashed=entry.is_trashed, has_parent=bool(parent_id))
+        name, identity.owner, size=opened.size(), snapshots=visible, hidden_snapshots=len(snapshots) - visible,
+        data_pool=layout.pool, role=identity.role, created_for=identity.created_for, is_trashed=entry.is_trashed)
     if identity.role is Role.VOLUME and entry.id and not entry.is_trashed:
-        volume = replace(
-            volume,
-            created_at=opened.create_timestamp().replace(tzinfo=timezone.utc).timestamp(),
-            clients=tuple(sorted(watcher["addr"] for watcher in opened.watchers_list())))
+        # Only `volume orphans` shows these, and the usage does not depend on them.
+        with suppress(rbd.Error):
+            volume = replace(volume, created_at=opened.create_timestamp().replace(tzinfo=timezone.utc).timestamp())
+            volume = replace(volume, clients=tuple(sorted(watcher["addr"] for watcher in opened.watchers_list())))
     return Image(entry, volume, layout, parent_id, identity.serves)
 
 
-def _has_valid_maps(opened: Any, layout: Layout) -> bool:
+def _check_maps(opened: Any, layout: Layout) -> Optional[str]:
+    """Returns why the object maps cannot measure the image."""
     if not opened.features() & rbd.RBD_FEATURE_FAST_DIFF:
-        return False
+        return _NO_FAST_DIFF
     for snapshot, _ in reversed(layout.states):
         if snapshot != rados.LIBRADOS_SNAP_HEAD:
             opened.set_snap_by_id(snapshot)
         if opened.flags() & (rbd.RBD_FLAG_OBJECT_MAP_INVALID | rbd.RBD_FLAG_FAST_DIFF_INVALID):
-            return False
-    return True
+            return _INVALID_MAP
+    return None
 
 
 def _assign_helpers(images: list[Image]) -> Iterator[Volume]:
@@ -177,14 +193,22 @@ def _assign_helpers(images: list[Image]) -> Iterator[Volume]:
         served = by_name.get(image.serves or "")
         if not served and image.volume.role is Role.SNAPSHOT and image.parent_id:
             served = by_id.get(image.parent_id)
-        if served and image.volume.owner.namespace in (None, served.volume.owner.namespace):
-            image.volume = replace(image.volume, owner=served.volume.owner)
+        if served and image.volume.belongs_to.namespace in (None, served.volume.belongs_to.namespace):
+            image.volume = replace(image.volume, created_for=served.volume.belongs_to)
         yield image.volume
 
 
-def _scan(cluster: Any, pool: str, images: list[Image], limit: ScanLimit) -> Iterator[Step]:
+def _list_pools(
+    cluster: Any, by_pool: dict[str, list[Image]], find_limit: Callable[[], ScanLimit],
+) -> Generator[Union[Count, int], None, None]:
+    for pool, images in by_pool.items():
+        yield from _scan(cluster, pool, images, find_limit())
+
+
+def _scan(cluster: Any, pool: str, images: list[Image], limit: ScanLimit) -> Iterator[Union[Count, int]]:
     """Measures the images that have no valid object maps, with one listing of the pool that holds their data."""
     found = {(image.layout.namespace, image.layout.prefix): Found(image.layout) for image in images}
+    started = time.time()
     try:
         if limit.objects.get(pool, 0) > limit.max_objects:
             raise TooManyObjects
@@ -192,33 +216,47 @@ def _scan(cluster: Any, pool: str, images: list[Image], limit: ScanLimit) -> Ite
             yield from objects.list_pool(ioctx, found, limit.max_objects)
     except TooManyObjects:
         enough = 2 * max(limit.objects.get(pool, 0), limit.max_objects, 1)
-        note = (f"has no valid fast-diff, and pool {pool} has more than {limit.max_objects} objects; to list them, "
-                f"send the commands 'config set mgr mgr/volume_usage/scan_max_objects {enough}' and 'volume refresh'")
-        yield from (replace(image.volume, note=note, is_provisional=False) for image in images)
+        remark = (f"pool {pool} has more than {limit.max_objects} objects; to list them, "
+                  f"send the commands 'config set mgr mgr/volume_usage/scan_max_objects {enough}' and 'volume refresh'")
+        yield from (_unknown(image.volume, remark) for image in images)
         return
     except Exception as error:
-        yield from (failed(image.volume, error) for image in images)
+        remark = _explain_failure(pool, error)
+        yield from (_unknown(image.volume, remark) for image in images)
         return
 
     with_snapshots = []
     for image in images:
         listed = found[image.layout.namespace, image.layout.prefix]
-        if image.volume.snapshots and listed.bytes:
+        if len(image.layout.states) > 1 and listed.bytes:
             with_snapshots.append((image.volume, listed))
-            yield replace(image.volume, used=listed.bytes, note="lower bound: its snapshots are being counted")
+            remark = f"its snapshots are being counted; it uses at least {listed.bytes} bytes"
+            yield _unknown(image.volume, remark)._replace(is_provisional=True)
         else:
-            yield _with_usage(image.volume, Usage(listed.bytes, 0))
+            yield _counted(image.volume, Usage(listed.bytes, 0), started)
 
     for volume, listed in sorted(with_snapshots, key=lambda pair: pair[1].bytes):
         try:
             with cluster.open_ioctx(pool) as ioctx:
                 usage = yield from objects.count_versions(ioctx, listed)
-            yield _with_usage(volume, usage)
+            yield _counted(volume, usage, started)
         except Exception as error:
-            yield failed(volume, error)
+            yield _unknown(volume, _explain_failure(pool, error))
 
 
-def _with_usage(volume: Volume, usage: Usage) -> Volume:
-    notes = {Role.SNAPSHOT: "holds a VolumeSnapshot", Role.TEMPORARY: "temporary image of a clone"}
-    note = "in the trash" if volume.is_trashed else notes.get(volume.role)
-    return replace(volume, used=usage.total, in_snapshots=usage.in_snapshots, note=note, is_provisional=False)
+def _explain_failure(pool: str, error: Exception) -> str:
+    if isinstance(error, rados.PermissionError):
+        # An operator may have narrowed the key on purpose, so this is not logged.
+        return (f"client.mgrp-reader.volume_usage may not list pool {pool}; "
+                "allow it to read the whole pool, without a namespace or object_prefix, and then reload the module")
+    _log.warning("the objects of pool %s cannot be counted", pool, exc_info=error)
+    return f"the objects of pool {pool} cannot be counted: {explain(error)}"
+
+
+def _unknown(volume: Volume, remark: str) -> Count:
+    return Count(volume.name, volume.listing_prefix, remark=remark)
+
+
+def _counted(volume: Volume, usage: Usage, listed_at: float) -> Count:
+    remark = _INVALID_MAP if volume.note == _INVALID_MAP else _ROLES.get(volume.role)
+    return Count(volume.name, volume.listing_prefix, usage.total, usage.in_snapshots, remark, listed_at)

@@ -8,7 +8,7 @@ from mgrp import Gauge
 from .volume import Volume
 
 _MAX_LABEL = 256
-# The manifest's limit, less a reserve for `source_complete`.
+# The manifest's limit, less a reserve for the series of the sources.
 _MAX_SERIES = 99_000
 _SERIES_PER_VOLUME = 4
 _LABELS = ["kind", "pool", "name", "pvc_namespace", "pvc", "pv"]
@@ -19,21 +19,24 @@ SNAPSHOTS = Gauge("snapshots", "Snapshots of the volume", _LABELS)
 MEASURED = Gauge("measured_timestamp_seconds", "When the volume was last read", _LABELS)
 # Its first three labels are those of Ceph's ceph_rbd_* series.
 CLAIM = Gauge("rbd_claim_info", "Always 1; joins an RBD image to its claim", ["pool", "namespace", "image", "pvc_namespace", "pvc", "pv"])
+HELPER = Gauge("rbd_helper_info", "Always 1; joins a helper image of ceph-csi to the claim that it was created for",
+               ["kind", "pool", "name", "owner_namespace", "owner_pvc", "owner_pv"])
+LISTED = Gauge("listed_timestamp_seconds", "When the oldest listing began whose counts are in used_bytes", ["kind", "pool"])
 COMPLETE = Gauge("source_complete", "1 if every volume of the pool or file system was read in the last refresh", ["kind", "pool"])
+
+_Claim = tuple[Gauge, dict[str, str]]
 
 _lock = threading.Lock()
 # Both are keyed by the values of a volume's labels.
 _volumes: set[tuple[str, ...]] = set()
-_claims: dict[tuple[str, ...], dict[str, str]] = {}
+_claims: dict[tuple[str, ...], _Claim] = {}
 
 
 def publish(kind: str, pool: str, volume: Volume) -> None:
     labels = _labels(kind, pool, volume)
-    _publish_claim(tuple(labels.values()), _claim_labels(kind, pool, volume))
+    _publish_claim(tuple(labels.values()), _find_claim(volume, labels))
     measured_at = None if volume.has_failed and volume.snapshots is None else volume.measured_at
-    # A lower bound that the same refresh replaces would look like a change in usage.
-    used = None if volume.is_provisional else volume.used
-    values: dict[Gauge, Optional[float]] = {USED: used, SIZE: volume.size, SNAPSHOTS: volume.snapshots, MEASURED: measured_at}
+    values: dict[Gauge, Optional[float]] = {USED: volume.used, SIZE: volume.size, SNAPSHOTS: volume.snapshots, MEASURED: measured_at}
     for gauge, value in values.items():
         if value is None:
             gauge.remove(**labels)
@@ -48,36 +51,55 @@ def remove(kind: str, pool: str, volume: Volume) -> None:
     key = tuple(labels.values())
     with _lock:
         _volumes.discard(key)
-        if claim := _claims.pop(key, None):
-            CLAIM.remove(**claim)
+        _remove_claim(key)
 
 
-def publish_source(kind: str, pool: str, is_complete: bool) -> None:
+def publish_source(kind: str, pool: str, is_complete: bool, listed_at: Optional[float]) -> None:
     COMPLETE.labels(kind=kind, pool=pool[:_MAX_LABEL]).set(int(is_complete))
+    if listed_at is None:
+        LISTED.remove(kind=kind, pool=pool[:_MAX_LABEL])
+    else:
+        LISTED.labels(kind=kind, pool=pool[:_MAX_LABEL]).set(listed_at)
 
 
 def remove_source(kind: str, pool: str) -> None:
-    COMPLETE.remove(kind=kind, pool=pool[:_MAX_LABEL])
+    for gauge in (COMPLETE, LISTED):
+        gauge.remove(kind=kind, pool=pool[:_MAX_LABEL])
 
 
-def _publish_claim(key: tuple[str, ...], claim: Optional[dict[str, str]]) -> None:
+def _publish_claim(key: tuple[str, ...], claim: Optional[_Claim]) -> None:
     """The manager drops new series at the limit, so claims get only what the volumes' own series leave."""
     with _lock:
         _volumes.add(key)
+        if _claims.get(key) != claim:
+            _remove_claim(key)
         allowed = _MAX_SERIES - _SERIES_PER_VOLUME * len(_volumes)
         while _claims and len(_claims) > allowed:
-            CLAIM.remove(**_claims.popitem()[1])
+            _remove_claim(next(reversed(_claims)))
         if claim and (key in _claims or len(_claims) < allowed):
             _claims[key] = claim
-            CLAIM.labels(**claim).set(1)
+            gauge, labels = claim
+            gauge.labels(**labels).set(1)
 
 
-def _claim_labels(kind: str, pool: str, volume: Volume) -> Optional[dict[str, str]]:
-    if kind != "rbd" or volume.is_trashed or volume.is_helper or not (volume.owner.claim or volume.owner.persistent_volume):
+def _remove_claim(key: tuple[str, ...]) -> None:
+    if key in _claims:
+        gauge, labels = _claims.pop(key)
+        gauge.remove(**labels)
+
+
+def _find_claim(volume: Volume, labels: dict[str, str]) -> Optional[_Claim]:
+    owner = volume.belongs_to
+    if labels["kind"] != "rbd" or not (owner.claim or owner.persistent_volume):
         return None
-    labels = _labels(kind, pool, volume)
-    namespace, _, image = labels["name"].rpartition("/")
-    return {"namespace": namespace, "image": image, **{key: labels[key] for key in ("pool", "pvc_namespace", "pvc", "pv")}}
+    namespace, claim, pv = ((value or "")[:_MAX_LABEL] for value in (owner.namespace, owner.claim, owner.persistent_volume))
+    if volume.is_helper:
+        return HELPER, {**{key: labels[key] for key in ("kind", "pool", "name")},
+                        "owner_namespace": namespace, "owner_pvc": claim, "owner_pv": pv}
+    if volume.is_trashed:
+        return None
+    rados_namespace, _, image = labels["name"].rpartition("/")
+    return CLAIM, {"pool": labels["pool"], "namespace": rados_namespace, "image": image, "pvc_namespace": namespace, "pvc": claim, "pv": pv}
 
 
 def _labels(kind: str, pool: str, volume: Volume) -> dict[str, str]:

@@ -37,11 +37,15 @@ CLIENT_OPTIONS = {
 }
 
 NAMESPACE = Argument("Only the volumes of this Kubernetes namespace", example="shop")
-POOL = Argument("Only the volumes of this RBD pool, data pool or file system", example="rbd")
+POOL = Argument("Only the volumes of this RBD pool or file system", example="rbd")
+DATA_POOL = Argument("Only the volumes whose data is in this pool", example="rbd-data")
+BREAKDOWN_POOL = Argument("Only this pool, or the data pools of this file system", example="rbd")
 MATCH = Argument("Only the volumes whose name, claim or PersistentVolume matches this pattern", example="data-*")
 BY = Argument("Show totals instead of single volumes", example="namespace")
 LIMIT = Argument("How many single volumes to show; by default 20, and 0 shows all", example="100")
 WAIT = Argument("Seconds to wait for refreshes that are due or running", example="60")
+WAIT_FOR_LISTING = Argument("Let --wait also wait for long listings, which measure the images without fast-diff")
+KNOWN_FIRST = Argument("Sort the volumes of unknown usage last, instead of by their size")
 
 
 class Module(MgrModule):
@@ -57,7 +61,7 @@ class Module(MgrModule):
     ]
 
     used, size, snapshots, measured, complete = metrics.USED, metrics.SIZE, metrics.SNAPSHOTS, metrics.MEASURED, metrics.COMPLETE
-    claim = metrics.CLAIM
+    claim, helper, listed = metrics.CLAIM, metrics.HELPER, metrics.LISTED
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -76,7 +80,8 @@ class Module(MgrModule):
             sources = self._find_sources()
             for source in sources:
                 source.refresh_if_due(self._number("interval"), self._pace, self._scan_pace)
-                metrics.publish_source(source.kind, source.name, bool(source.refreshed_at) and not report.find_problem(source))
+                listed_at = min((volume.listed_at for volume in source.volumes if volume.listed_at), default=None)
+                metrics.publish_source(source.kind, source.name, bool(source.refreshed_at) and not report.find_problem(source), listed_at)
             self._update_health([source for source in sources if source.kind == "cephfs"])
             self._wake.wait(TICK_S)
 
@@ -99,23 +104,29 @@ class Module(MgrModule):
         namespace: Annotated[Optional[str], NAMESPACE] = None,
         pool: Annotated[Optional[str], POOL] = None,
         match: Annotated[Optional[str], MATCH] = None,
-        by: Annotated[Optional[Literal["namespace", "pool", "claim"]], BY] = None,
+        by: Annotated[Optional[Literal["namespace", "pool", "claim", "data_pool"]], BY] = None,
         limit: Annotated[int, LIMIT] = 20,
         wait: Annotated[int, WAIT] = 0,
+        data_pool: Annotated[Optional[str], DATA_POOL] = None,
+        known_first: Annotated[bool, KNOWN_FIRST] = False,
+        wait_for_listing: Annotated[bool, WAIT_FOR_LISTING] = False,
     ) -> Table:
         """List the RBD images and CephFS subvolumes that use the most space"""
         if limit < 0:
             raise ErrorResponse("--limit must not be negative", -errno.EINVAL)
-        rows = report.select(self._wait_for(pool, wait).sources_of(pool), namespace, match, pool)
-        return report.totals(rows, by) if by else report.largest(rows, limit)
+        sources, data_pool = self._select_sources(pool, data_pool, wait, wait_for_listing)
+        rows = report.select(sources, namespace, match, data_pool, by_claim=by == "claim")
+        return report.totals(rows, by) if by else report.largest(rows, limit, known_first)
 
     @CLIReadCommand("volume breakdown")
     @ErrorResponseHandler()
-    def show_breakdown(self, pool: Annotated[Optional[str], POOL] = None, wait: Annotated[int, WAIT] = 0) -> Table:
+    def show_breakdown(self, pool: Annotated[Optional[str], BREAKDOWN_POOL] = None, wait: Annotated[int, WAIT] = 0) -> Table:
         """Show how much of each pool is used by volumes, snapshots, the trash and anything else"""
-        pools = self._wait_for(pool, wait)
+        pools = self._find_pools()
+        self._wait_for(lambda: pools.sources_of(pool), wait, with_long_listing=True)
         names = pools.data_pools()
         if pool:
+            _require_known(pool, sorted({*names, *pools.of_file_system}), "a file system, a data pool or a pool with the application rbd")
             names = [name for name in names if name == pool or name in pools.of_file_system.get(pool, [])]
         return breakdown.table(pools, names, self._read_pool_statistic("stored"))
 
@@ -132,19 +143,20 @@ class Module(MgrModule):
         """List the ceph-csi volumes that are not in the output of 'kubectl get pv -o json', which -i FILE passes"""
         listed = orphans.parse(inbuf)
         # The volumes of any pool can show that the list belongs to this cluster.
-        self._wait_for(None, wait)
-        pools = self._wait_for(pool, 0)
-        orphans.require_match(listed, report.select(pools.sources, None, None))
-        return orphans.table(listed, report.select(pools.sources_of(pool), namespace, None, pool))
+        everything, _ = self._select_sources(None, None, wait, with_long_listing=True)
+        sources, data_pool = self._select_sources(pool, None)
+        orphans.require_match(listed, report.select(everything, None, None))
+        return orphans.table(listed, report.select(sources, namespace, None, data_pool, by_claim=True))
 
     @route("GET", "/volumes")
     def volumes(self, request: Request) -> Table:
-        """List all volumes; the query takes namespace, pool, match and by, as 'volume usage' does"""
+        """List all volumes; the query takes namespace, pool, data_pool, match and by, as 'volume usage' does"""
         query = {key: values[-1] for key, values in request.query.items()}
-        if query.keys() - {"namespace", "pool", "match", "by"} or query.get("by") not in (None, "namespace", "pool", "claim"):
-            raise ErrorResponse("the query takes only namespace, pool, match, and by=namespace, by=pool or by=claim", -errno.EINVAL)
-        pool = query.get("pool")
-        rows = report.select(self._wait_for(pool, 0).sources_of(pool), query.get("namespace"), query.get("match"), pool)
+        if query.keys() - {"namespace", "pool", "data_pool", "match", "by"} or query.get("by") not in (None, *report.GROUPS):
+            raise ErrorResponse("the query takes only namespace, pool, data_pool, match, and by=namespace, by=pool, by=data_pool or "
+                                "by=claim", -errno.EINVAL)
+        sources, data_pool = self._select_sources(query.get("pool"), query.get("data_pool"))
+        rows = report.select(sources, query.get("namespace"), query.get("match"), data_pool, by_claim=query.get("by") == "claim")
         return report.totals(rows, query["by"]) if "by" in query else report.largest(rows, limit=0)
 
     @CLIReadCommand("volume sources")
@@ -161,20 +173,36 @@ class Module(MgrModule):
         self._wake.set()
         return HandleCommandResult(stderr="refresh started; 'ceph volume usage --wait 60' waits for it")
 
-    def _wait_for(self, pool: Optional[str], wait: int) -> Pools:
-        """Waits for the refreshes that concern a pool. Only they show whether a pool without an application holds images' data."""
+    def _select_sources(
+        self, pool: Optional[str], data_pool: Optional[str], wait: int = 0, with_long_listing: bool = False,
+    ) -> tuple[list[Source], Optional[str]]:
+        """Returns the sources after their refreshes, and the data pool that their volumes must have."""
+        pools = self._find_pools()
+        # A pool that lists no volumes itself, such as an erasure-coded one, can be meant only as a data pool.
+        implied = pool if pool and not data_pool and not pools.is_source(pool) else None
+
+        def find() -> list[Source]:
+            return [source for source in pools.sources_of(data_pool or implied) if implied or not pool or source.name == pool]
+
+        self._wait_for(find, wait, with_long_listing)
+        if pool and implied not in pools.data_pools():
+            _require_known(pool, [source.name for source in pools.sources], "a file system or a pool with the application rbd")
+        if data_pool:
+            _require_known(data_pool, pools.data_pools(), "a data pool of any volume")
+        return find(), data_pool or implied
+
+    def _find_pools(self) -> Pools:
+        sources = self._find_sources()
+        return self._pools._replace(sources=sources)
+
+    def _wait_for(self, find_sources: Callable[[], list[Source]], wait: int, with_long_listing: bool) -> None:
+        """The sources can change meanwhile, because only a refresh shows which data pools its images use."""
         if not 0 <= wait <= MAX_WAIT_S:
             raise ErrorResponse(f"--wait must be from 0 to {MAX_WAIT_S}", -errno.EINVAL)
-        sources = self._find_sources()
-        pools = self._pools._replace(sources=sources)
         deadline = time.monotonic() + wait
-        while time.monotonic() < deadline and any(source.is_requested or source.is_refreshing for source in pools.sources_of(pool)):
+        while time.monotonic() < deadline and any(source.is_busy(with_long_listing) for source in find_sources()):
             if self._pace.stopping.wait(0.1):
                 break
-        if pool and pool not in (known := sorted({*pools.data_pools(), *pools.of_file_system})):
-            raise ErrorResponse(f"'{pool}' is not a file system, a data pool or a pool with the application rbd; "
-                                f"known: {', '.join(known) or 'none'}", -errno.ENOENT)
-        return pools
 
     def _read_pool_statistic(self, key: Literal["stored", "objects"]) -> dict[str, int]:
         return {pool["name"]: pool["stats"][key] for pool in (self.get("df") or {}).get("pools", []) if key in pool["stats"]}
@@ -234,3 +262,8 @@ class Module(MgrModule):
 
     def _number(self, option: str) -> float:
         return float(str(self.get_module_option(option)))
+
+
+def _require_known(name: str, known: list[str], expected: str) -> None:
+    if name not in known:
+        raise ErrorResponse(f"'{name}' is not {expected}; known: {', '.join(known) or 'none'}", -errno.ENOENT)

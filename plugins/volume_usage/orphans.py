@@ -79,7 +79,7 @@ def table(listed: PersistentVolumes, rows: list[Row]) -> Table:
         title=f"{len(missing)} of {len(volumes)} ceph-csi volumes are not in this list of {listed.length} PersistentVolumes. "
               "Another Kubernetes cluster may use them, or the list may be old or filtered.")
     for row in unread + missing:
-        volume, owner = row.volume, row.volume.owner
+        volume, owner = row.volume, row.volume.belongs_to
         result.add_row([owner.namespace, owner.claim, row.source.kind, row.source.name, volume.name, volume.used, volume.size,
                         volume.created_at and int(volume.created_at), None if volume.clients is None else len(volume.clients),
                         row.age, owner.persistent_volume, _describe(row, listed)])

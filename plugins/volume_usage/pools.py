@@ -25,10 +25,13 @@ class Pools(NamedTuple):
         """`name` is that of a pool or file system. None selects all sources."""
         return [source for source in self.sources if not name or source.name == name or self._may_use(source, name)]
 
+    def is_source(self, name: str) -> bool:
+        return any(source.name == name for source in self.sources)
+
     def _may_use(self, source: Source, pool: str) -> bool:
         if source.kind == "cephfs":
             return pool in self.of_file_system.get(source.name, [])
-        if pool in self.rbd and all(other.name != pool for other in self.sources):
+        if pool in self.rbd and not self.is_source(pool):
             return True
         if not source.refreshed_at and not source.problem:
             return pool in self.all_names and not any(pool in pools for pools in self.of_file_system.values())

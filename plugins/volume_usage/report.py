@@ -1,5 +1,6 @@
 """Turns the sources' volumes into tables and health checks."""
 
+import math
 import time
 from collections import defaultdict
 from fnmatch import fnmatchcase
@@ -14,7 +15,11 @@ _USED = Column("used", "bytes")
 _SIZE = Column("size", "bytes")
 _SNAPSHOTS = Column("snapshots", "number")
 _IN_SNAPSHOTS = Column("in_snapshots", "bytes", "IN SNAPSHOTS")
-_GROUPS = {"namespace": ["namespace"], "pool": ["kind", "pool"], "claim": ["namespace", "claim", "pv"]}
+_HIDDEN_SNAPSHOTS = Column("hidden_snapshots", "number", "HIDDEN SNAPSHOTS")
+_LISTING_AGE = Column("listing_age", "duration", "LISTING AGE")
+_DATA_POOL = Column("data_pool", title="DATA POOL")
+_OWNER = [Column(f"owner_{key}", title=f"OWNER {key.upper()}") for key in ("namespace", "claim", "pv")]
+GROUPS = {"namespace": ["namespace"], "pool": ["kind", "pool"], "claim": ["namespace", "claim", "pv"], "data_pool": ["kind", "data_pool"]}
 _AGE = Column("age", "duration")
 _MAX_DETAIL = 100
 
@@ -31,6 +36,10 @@ class Row(NamedTuple):
     @property
     def age(self) -> Optional[int]:
         return None if self.volume.snapshots is None else max(0, round(time.time() - self.volume.measured_at))
+
+    @property
+    def listing_age(self) -> Optional[int]:
+        return None if self.volume.listed_at is None else max(0, round(time.time() - self.volume.listed_at))
 
     @property
     def quota_used(self) -> Optional[float]:
@@ -51,39 +60,42 @@ def _find_first_refresh(source: Source) -> Optional[str]:
     return None if source.refreshed_at else "the first refresh has not finished; --wait 60 waits for it"
 
 
-def select(sources: Iterable[Source], namespace: Optional[str], pattern: Optional[str], pool: Optional[str] = None) -> list[Row]:
-    """Volumes that could not be read stay in the result, because they might match."""
+def select(
+    sources: Iterable[Source], namespace: Optional[str], pattern: Optional[str], data_pool: Optional[str] = None, by_claim: bool = False,
+) -> list[Row]:
+    """Volumes that could not be read stay in the result, because they might match. With `by_claim`, helper images match as their claim."""
     def matches(row: Row) -> bool:
-        owner = row.volume.owner
+        owner = row.volume.belongs_to if by_claim else row.volume.owner
         names = filter(None, [row.volume.name, owner.claim, owner.persistent_volume])
         is_owner_unknown = row.volume.has_failed and row.age is None
         return is_owner_unknown or (
-            (not pool or pool in (row.source.name, row.volume.data_pool))
+            (not data_pool or row.volume.data_pool == data_pool)
             and (not namespace or owner.namespace == namespace)
             and (not pattern or any(fnmatchcase(each, pattern) for each in names)))
 
     return [row for source in sources for row in list_rows(source) if matches(row)]
 
 
-def largest(rows: list[Row], limit: int) -> Table:
-    def rank(row: Row) -> tuple[bool, int, str, str]:
-        volume = row.volume
-        size = volume.size if volume.used is None else volume.used
-        return volume.used is None, -(size or 0), row.source.name, volume.name
+def largest(rows: list[Row], limit: int, known_first: bool = False) -> Table:
+    def rank(row: Row) -> tuple[bool, float, str, str]:
+        # A volume with an unknown usage might be full, or the largest of all.
+        upper_bound = next(value for value in (row.volume.used, row.volume.size, math.inf) if value is not None)
+        return known_first and row.volume.used is None, -upper_bound, row.source.name, row.volume.name
 
     gaps = [row for row in rows if row.is_gap]
     volumes = sorted((row for row in rows if not row.is_gap), key=rank)
     title = f"The largest {limit} of {len(volumes)} volumes" if 0 < limit < len(volumes) else ""
-    if title and (unknown := sum(row.volume.used is None for row in volumes[limit:])):
+    if title and known_first and (unknown := sum(row.volume.used is None for row in volumes[limit:])):
         title += f"; the usage of {unknown} others is unknown, and --limit 0 shows why"
     table = Table(["namespace", "claim", "kind", "pool", "name", _USED, _SIZE, Column("full", "percent"), _SNAPSHOTS, _AGE, "pv", "note",
-                   _IN_SNAPSHOTS, Column("data_pool", title="DATA POOL")], title=title)
+                   _IN_SNAPSHOTS, _HIDDEN_SNAPSHOTS, _DATA_POOL, _LISTING_AGE, *_OWNER, "remark"], title=title)
     for row in gaps + volumes[:limit or None]:
         source, volume = row
-        owner = volume.owner
+        owner, belongs_to = volume.owner, volume.belongs_to
         table.add_row([owner.namespace, owner.claim, source.kind, source.name, volume.name, volume.used, volume.size,
                        row.quota_used, volume.snapshots, row.age, owner.persistent_volume, volume.note,
-                       volume.in_snapshots, volume.data_pool])
+                       volume.in_snapshots, volume.hidden_snapshots, volume.data_pool, row.listing_age,
+                       belongs_to.namespace, belongs_to.claim, belongs_to.persistent_volume, volume.remark])
     return table
 
 
@@ -93,21 +105,25 @@ def totals(rows: list[Row], by: str) -> Table:
     for row in rows:
         groups[_group_of(row, by)].append(row)
 
-    # A volume that was never read can belong to any namespace.
+    # A volume that was never read can belong to any namespace, claim or data pool.
     unread = [row for row in rows if row.volume.has_failed and row.age is None] if by != "pool" else []
-    keys = _GROUPS[by]
+    keys = GROUPS[by]
     result: list[dict[str, Any]] = [{**dict(zip(keys, key)), **_add_up(group, unread)} for key, group in groups.items()]
     result.sort(key=lambda total: -total["at_least"])
     sums = [Column("volumes", "number"), _USED, Column("at_least", "bytes", "AT LEAST"), _SIZE, _SNAPSHOTS]
-    return Table([*keys, *sums, _AGE, "note", _IN_SNAPSHOTS], result)
+    return Table([*keys, *sums, _AGE, "note", _IN_SNAPSHOTS, _HIDDEN_SNAPSHOTS, _LISTING_AGE, "remark"], result)
 
 
 def _group_of(row: Row, by: str) -> tuple[Optional[str], ...]:
     source, volume = row
     if by == "pool":
-        return source.kind, volume.data_pool if source.kind == "rbd" and volume.data_pool else source.name
-    owner = volume.owner
-    return (owner.namespace,) if by == "namespace" else (owner.namespace, owner.claim, owner.persistent_volume)
+        return source.kind, source.name
+    if by == "data_pool":
+        return source.kind, volume.data_pool
+    if by == "namespace":
+        return (volume.owner.namespace,)
+    owner = volume.belongs_to
+    return owner.namespace, owner.claim, owner.persistent_volume
 
 
 def _add_up(group: list[Row], unread: list[Row]) -> dict[str, Any]:
@@ -115,11 +131,6 @@ def _add_up(group: list[Row], unread: list[Row]) -> dict[str, Any]:
     gaps = sorted({row.source.name for row in group if row.is_gap} | {row.source.name for row in unread})
     unknown = sum(volume.used is None for volume in volumes)
     bounds = sum(volume.is_lower_bound for volume in volumes)
-    notes = [
-        gaps and f"incomplete: {', '.join(gaps)}",
-        unknown and f"usage of {unknown} is unknown",
-        bounds and f"lower bound: the snapshots of {bounds} are not measured",
-    ]
 
     def total(values: list[Optional[int]]) -> Optional[int]:
         return None if gaps or None in values else sum(filter(None, values))
@@ -129,20 +140,23 @@ def _add_up(group: list[Row], unread: list[Row]) -> dict[str, Any]:
         "used": total([volume.used for volume in volumes]),
         "at_least": sum(volume.used or 0 for volume in volumes),
         "size": total([volume.size for volume in volumes]),
-        # The snapshot of a helper image is also a hidden snapshot of its parent.
-        "snapshots": total([volume.snapshots for volume in volumes if not (volume.is_helper and volume.has_parent)]),
+        "snapshots": total([volume.snapshots for volume in volumes]),
+        "hidden_snapshots": total([volume.hidden_snapshots for volume in volumes]),
         "in_snapshots": total([volume.used if volume.role is Role.SNAPSHOT else volume.in_snapshots for volume in volumes]),
         "age": max((row.age for row in group if row.age is not None), default=None),
-        "note": next(filter(None, notes), None),
+        "listing_age": max((row.listing_age for row in group if row.listing_age is not None), default=None),
+        "note": f"incomplete: {', '.join(gaps)}" if gaps else f"usage of {unknown} is unknown" if unknown else None,
+        "remark": f"lower bound: the snapshots of {bounds} are not measured" if bounds else None,
     }
 
 
 def source_table(sources: Iterable[Source]) -> Table:
-    table = Table(["pool", "kind", Column("volumes", "number"), Column("refreshed", "time"), "state", "problem"])
+    table = Table(["pool", "kind", Column("volumes", "number"), Column("refreshed", "time"), "state", "problem", "listing"])
     for source in sources:
         count = len(source.volumes) if source.refreshed_at else None
         state = "refreshing" if source.is_refreshing else "idle"
-        table.add_row([source.name, source.kind, count, source.refreshed_at and int(source.refreshed_at), state, find_problem(source)])
+        table.add_row([source.name, source.kind, count, source.refreshed_at and int(source.refreshed_at), state, find_problem(source),
+                       "running" if source.is_listing else None])
     return table
 
 

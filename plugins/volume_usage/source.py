@@ -8,10 +8,12 @@ from dataclasses import replace
 from typing import Callable, Generator, Optional
 
 from . import metrics
-from .volume import Step, Volume, explain
+from .volume import Count, Listing, Step, Volume, explain
 
 _RETRY_S = 30
 _SILENCE_S = 20
+# A caller that waits for a refresh also gets the result of a listing that ends this soon after it.
+_SHORT_LISTING_S = 5
 
 _log = logging.getLogger(__name__)
 
@@ -35,7 +37,10 @@ class Pace:
 
 
 class Source:
-    """Ceph's libraries wait for as long as an MDS or a PG is down. With one thread each, such a source delays no other."""
+    """Ceph's libraries wait for as long as an MDS or a PG is down. With one thread each, such a source delays no other.
+
+    A listing can take hours, so it has a second thread. It delays no refresh, and its failure is not a problem of the source.
+    """
 
     def __init__(self, kind: str, name: str, read: Callable[[], Generator[Step, None, None]]) -> None:
         self.kind = kind
@@ -50,15 +55,30 @@ class Source:
         self._error: Optional[str] = None
         self._last_activity = time.monotonic()
         self._is_removed = False
+        self._counts: dict[str, Count] = {}
+        self._listing_thread: Optional[threading.Thread] = None
+        self._next_listing: Optional[Listing] = None
+        # When the running listing began; None if there is none.
+        self._listing_since: Optional[float] = None
 
     @property
     def volumes(self) -> list[Volume]:
         with self._lock:
-            return list(self._volumes.values())
+            return [self._with_count(volume) for volume in self._volumes.values()]
 
     @property
     def is_refreshing(self) -> bool:
         return self._thread is not None and self._thread.is_alive()
+
+    @property
+    def is_listing(self) -> bool:
+        return self._listing_since is not None
+
+    def is_busy(self, with_long_listing: bool) -> bool:
+        if self.is_requested or self.is_refreshing:
+            return True
+        since = self._listing_since
+        return since is not None and (with_long_listing or time.monotonic() - since < _SHORT_LISTING_S)
 
     @property
     def problem(self) -> Optional[str]:
@@ -71,30 +91,35 @@ class Source:
         delay = min(interval, _RETRY_S) if self._error else interval
         if not self.is_refreshing and (self.is_requested or time.monotonic() - self._last_activity >= delay):
             self._last_activity = time.monotonic()
-            self._thread = threading.Thread(target=self._refresh, args=(pace, scan_pace), name=f"{self.kind} {self.name}", daemon=True)
+            arguments = (pace, scan_pace, self.is_requested)
+            self._thread = threading.Thread(target=self._refresh, args=arguments, name=f"{self.kind} {self.name}", daemon=True)
             self._thread.start()
             self.is_requested = False
 
     def join(self, timeout: float) -> None:
+        deadline = time.monotonic() + timeout
         if self._thread:
             self._thread.join(timeout)
+        if self._listing_thread:
+            self._listing_thread.join(max(0, deadline - time.monotonic()))
 
     def remove(self) -> None:
         self._is_removed = True
         self._keep_only(set())
         metrics.remove_source(self.kind, self.name)
 
-    def _refresh(self, pace: Pace, scan_pace: Pace) -> None:
+    def _refresh(self, pace: Pace, scan_pace: Pace, was_requested: bool) -> None:
         seen = set()
+        listing = None
         try:
             with closing(self._read()) as steps:
                 for step in steps:
-                    if isinstance(step, Volume):
-                        self._store(step)
-                        may_continue = step.name in seen or pace.wait()
-                        seen.add(step.name)
-                    else:
-                        may_continue = scan_pace.wait(step)
+                    if not isinstance(step, Volume):
+                        listing = step
+                        continue
+                    self._store(step)
+                    may_continue = step.name in seen or pace.wait()
+                    seen.add(step.name)
                     if not may_continue or self._is_removed:
                         return
                     self._last_activity = time.monotonic()
@@ -107,25 +132,71 @@ class Source:
             self._keep_only(seen)
             self._error = None
             self.refreshed_at = time.time()
+            if listing:
+                self._start_listing(listing, scan_pace, was_requested)
         self._last_activity = time.monotonic()
+
+    def _start_listing(self, listing: Listing, pace: Pace, was_requested: bool) -> None:
+        with self._lock:
+            if not self.is_listing:
+                self._listing_since = time.monotonic()
+                thread = threading.Thread(target=self._list, args=(listing, pace), name=f"listing {self.name}", daemon=True)
+                thread.start()
+                self._listing_thread = thread
+            elif was_requested:
+                # The running listing began before the request, so it may lack what the caller wants to see.
+                self._next_listing = listing
+
+    def _list(self, listing: Optional[Listing], pace: Pace) -> None:
+        while listing:
+            try:
+                with closing(listing()) as steps:
+                    for step in steps:
+                        if isinstance(step, Count):
+                            self._store_count(step)
+                        elif not pace.wait(step) or self._is_removed:
+                            break
+            except Exception:
+                _log.exception("the listing for %s has failed", self.name)
+            with self._lock:
+                listing = None if pace.stopping.is_set() or self._is_removed else self._next_listing
+                self._next_listing = None
+                self._listing_since = time.monotonic() if listing else None
+
+    def _store_count(self, count: Count) -> None:
+        with self._lock:
+            volume = self._volumes.get(count.name)
+            if not volume or volume.listing_prefix != count.prefix:
+                return
+            if count.is_provisional and self._with_count(volume).used is not None:
+                return
+            self._counts[count.name] = count
+            metrics.publish(self.kind, self.name, count.apply(volume))
+
+    def _with_count(self, volume: Volume) -> Volume:
+        count = self._counts.get(volume.name)
+        return count.apply(volume) if count else volume
 
     def _store(self, volume: Volume) -> None:
         with self._lock:
             if self._is_removed:
                 return
             old = self._volumes.get(volume.name)
-            if old and volume.is_provisional and (old.has_failed or old.used is not None and not old.is_provisional):
-                return
+            if old and volume.is_provisional:
+                volume = replace(volume, created_for=old.created_for or volume.created_for)
             if volume.has_failed and (not old or old.note != volume.note):
                 _log.warning("%s %s: %r cannot be read\n%s", self.kind, self.name, volume.name, volume.trace)
             if old and volume.has_failed:
                 volume = replace(old, note=volume.note, has_failed=True)
             if old and old.owner != volume.owner:
                 metrics.remove(self.kind, self.name, old)
+            if old and old.listing_prefix != volume.listing_prefix:
+                self._counts.pop(volume.name, None)
             self._volumes[volume.name] = volume
-            metrics.publish(self.kind, self.name, volume)
+            metrics.publish(self.kind, self.name, self._with_count(volume))
 
     def _keep_only(self, names: set[str]) -> None:
         with self._lock:
             for name in self._volumes.keys() - names:
+                self._counts.pop(name, None)
                 metrics.remove(self.kind, self.name, self._volumes.pop(name))

@@ -27,8 +27,8 @@ def read_file_system(cluster: Any, name: str, metadata_pool: int, default_pool: 
             if group not in _INTERNAL:
                 yield from _read_group(fs, group, journal, default_pool)
             elif group == _TRASH and (used := _read_number(fs, _ROOT + b"/" + _TRASH, "ceph.dir.rbytes")):
-                yield Volume(_text(_TRASH), used=used, snapshots=0, in_snapshots=0, data_pool=default_pool, is_trashed=True,
-                             note="deleted subvolumes that are not purged yet")
+                yield Volume(_text(_TRASH), used=used, snapshots=0, hidden_snapshots=0, in_snapshots=0, data_pool=default_pool,
+                             is_trashed=True, note="deleted subvolumes that are not purged yet")
 
 
 @contextmanager
@@ -64,7 +64,8 @@ def _read_group(fs: Any, group: bytes, journal: Any, default_pool: Optional[str]
 def _read_subvolume(fs: Any, base: bytes, name: str, journal: Any, default_pool: Optional[str]) -> Volume:
     settings, metadata = _read_meta(fs, base)
     identity = csi.identify(name.rpartition("/")[2], metadata, journal)
-    volume = Volume(name, identity.owner, role=identity.role, data_pool=_read_pool(fs, base) or default_pool)
+    volume = Volume(name, identity.owner, role=identity.role, created_for=identity.created_for, hidden_snapshots=0,
+                    data_pool=_read_pool(fs, base) or default_pool)
     if settings.get("state") == "snapshot-retained":
         return replace(volume, snapshots=_count_snapshots(fs, base), is_trashed=True, note="deleted, but its snapshots are kept")
 
@@ -75,7 +76,6 @@ def _read_subvolume(fs: Any, base: bytes, name: str, journal: Any, default_pool:
 
     state = settings.get("state", "complete")
     snapshots = _count_snapshots(fs, base if settings.get("version") == "2" else path)
-    note = "lower bound: CephFS does not report what only its snapshots hold" if snapshots else None
     return replace(
         volume,
         used=_read_number(fs, path, "ceph.dir.rbytes"),
@@ -84,7 +84,8 @@ def _read_subvolume(fs: Any, base: bytes, name: str, journal: Any, default_pool:
         in_snapshots=None if snapshots else 0,
         data_pool=_read_pool(fs, path) or volume.data_pool,
         created_at=_read_creation(fs, base) if identity.role is Role.VOLUME else None,
-        note=note if state == "complete" else f"clone is {state}")
+        remark="lower bound: CephFS does not report what only its snapshots hold" if snapshots else None,
+        note=None if state == "complete" else f"clone is {state}")
 
 
 def _read_creation(fs: Any, path: bytes) -> float:

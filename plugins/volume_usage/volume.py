@@ -5,9 +5,10 @@ import time
 import traceback
 from dataclasses import dataclass, field, replace
 from enum import Enum, auto
-from typing import Optional, Union
+from typing import Callable, Generator, NamedTuple, Optional, Union
 
 UUID = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
+IN_TRASH = "in the trash"
 
 
 class Role(Enum):
@@ -34,11 +35,14 @@ class Volume:
 
     # The name within the pool or file system: [RBD_NAMESPACE/]IMAGE or [GROUP/]SUBVOLUME.
     name: str
+    # What the volume's own metadata or journal entry names.
     owner: Owner = Owner()
     used: Optional[int] = None
     # An image's provisioned size, or a subvolume's quota.
     size: Optional[int] = None
+    # Without hidden snapshots.
     snapshots: Optional[int] = None
+    # Programs alert on a note, so other information belongs in `remark`.
     note: Optional[str] = None
     # Whether reading it failed, as opposed to having no value that can be read.
     has_failed: bool = False
@@ -48,14 +52,25 @@ class Volume:
     data_pool: Optional[str] = None
     role: Role = Role.OTHER
     is_trashed: bool = False
-    has_parent: bool = False
     created_at: Optional[float] = None
     # The addresses of the clients that have the image open.
     clients: Optional[tuple[str, ...]] = None
-    # Whether the same refresh will report it again with better values.
+    hidden_snapshots: Optional[int] = None
+    remark: Optional[str] = None
+    # The claim that the volume was created for. A helper image does not name it in `owner`.
+    created_for: Optional[Owner] = None
+    # Whether the same refresh will report it again with its `created_for`.
     is_provisional: bool = False
+    # The prefix of the image's objects, if only a listing can measure it.
+    listing_prefix: Optional[str] = None
+    # When the listing that gave `used` began.
+    listed_at: Optional[float] = None
     # The traceback of the failure, for the log.
     trace: Optional[str] = None
+
+    @property
+    def belongs_to(self) -> Owner:
+        return self.created_for or self.owner
 
     @property
     def is_helper(self) -> bool:
@@ -66,17 +81,35 @@ class Volume:
         return self.used is not None and self.in_snapshots is None and bool(self.snapshots)
 
 
-# A refresh yields volumes, and the cost of each step of a scan, in listed objects.
-Step = Union[Volume, int]
+class Count(NamedTuple):
+    """What a listing has found out about an image. If `used` is None, `remark` gives the reason."""
+
+    name: str
+    # It distinguishes the image from a later one with the same name.
+    prefix: Optional[str]
+    used: Optional[int] = None
+    in_snapshots: Optional[int] = None
+    remark: Optional[str] = None
+    listed_at: Optional[float] = None
+    # Whether the same listing will report the image again.
+    is_provisional: bool = False
+
+    def apply(self, volume: Volume) -> Volume:
+        if self.used is None:
+            return replace(volume, remark=self.remark)
+        note = volume.note if volume.has_failed else IN_TRASH if volume.is_trashed else None
+        return replace(volume, used=self.used, in_snapshots=self.in_snapshots, note=note, remark=self.remark, listed_at=self.listed_at)
+
+
+# A listing yields counts, and the cost of each of its steps, in listed objects.
+Listing = Callable[[], Generator[Union[Count, int], None, None]]
+# A refresh yields volumes, and then a listing if some of them need one.
+Step = Union[Volume, Listing]
 
 
 def unreadable(name: str, error: Exception) -> Volume:
-    return failed(Volume(name), error)
-
-
-def failed(volume: Volume, error: Exception) -> Volume:
     trace = "".join(traceback.format_exception(type(error), error, error.__traceback__))
-    return replace(volume, note=f"cannot be read: {explain(error)}", has_failed=True, is_provisional=False, trace=trace)
+    return Volume(name, note=f"cannot be read: {explain(error)}", has_failed=True, trace=trace)
 
 
 def explain(error: Exception) -> str:

@@ -88,7 +88,7 @@ class Image:
             return None
         writes = {write for state in [*kept, self.objects] for write in state.values()}
         return {"used": len(writes) * OBJECT, "in_snapshots": (len(writes) - len(self.objects)) * OBJECT,
-                "data_pool": self.data_pool or POOL, **self.owner}
+                "all_snapshots": len(kept), "data_pool": self.data_pool or POOL, **self.owner}
 
 
 def new_name(prefix):

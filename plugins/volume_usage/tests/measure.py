@@ -38,14 +38,14 @@ def measure(cluster):
     cluster.shell(f"python3 large_pool.py create {IMAGES} {OBJECTS}")
     cluster.start_sidecar()
     cluster.sidecar("config set mgr mgr/volume_usage/interval 3600")
-    rows = cluster.usage("--limit 0 --wait 600")
+    rows = cluster.usage("--limit 0 --wait 600 --wait-for-listing")
     assert [row["used"] for row in rows] == [OBJECTS // IMAGES << 22] * IMAGES, rows[:3]
 
     with measured(cluster, "idle"):
         cluster.shell("sleep 15")
     with measured(cluster, "refresh"):
         cluster.sidecar("volume refresh")
-        cluster.usage("--wait 600")
+        cluster.usage("--wait 600 --wait-for-listing")
     print("memory of the module:", json.loads(cluster.sidecar("module info volume_usage -f json"))["rss_bytes"] >> 20, "MiB")
     for command in ("volume usage", "volume usage --limit 0", "volume breakdown", "volume sources") * 3:
         started = time.monotonic()

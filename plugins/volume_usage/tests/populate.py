@@ -119,7 +119,7 @@ def disk_usage(ioctx, spec, name):
     entries = json.loads(subprocess.check_output(["rbd", "du", "--format", "json", spec]))["images"]
     # `rbd du` omits hidden snapshots. Each of those that `create_image` leaves has one object that was overwritten later.
     used = sum(entry["used_size"] for entry in entries) + hidden * 4 * MIB
-    return used, entries[-1]["provisioned_size"], len(entries) - 1 + hidden
+    return used, entries[-1]["provisioned_size"], len(entries) - 1
 
 
 def expect():

@@ -25,7 +25,7 @@ class Ceph16Tests(ClusterTests):
 
     def refresh(self):
         self.cluster.sidecar("volume refresh")
-        return {f"{row['pool']}/{row['name']}": row for row in self.cluster.usage("--limit 0 --wait 300")}
+        return {f"{row['pool']}/{row['name']}": row for row in self.cluster.usage("--limit 0 --wait 300 --wait-for-listing")}
 
     def differences(self):
         expected = json.loads(self.cluster.shell("python3 populate.py expect"))
@@ -41,6 +41,11 @@ class Ceph16Tests(ClusterTests):
         self.assertGreater(len(rows), COUNT)
         self.assertEqual([(4 * MIB, "in the trash")], [(row["used"], row["note"]) for name, row in rows.items() if "@trash-" in name])
 
+    def test_a_subvolume_with_snapshots_has_a_remark_and_no_note(self):
+        rows = [row for row in self.refresh().values() if row["kind"] == "cephfs" and row["snapshots"]]
+
+        self.assertEqual({(None, "lower bound")}, {(row["note"], row["remark"].partition(":")[0]) for row in rows})
+
     def test_a_file_system_is_accounted_for_in_its_data_pool(self):
         rows = self.refresh()
 
@@ -51,13 +56,14 @@ class Ceph16Tests(ClusterTests):
         self.assertIn("are not measured", total["note"])
         self.assertEqual(len(subvolumes), len(self.cluster.usage("--pool fsdata --limit 0")))
 
-    def test_a_deleted_subvolume_with_retained_snapshots_comes_last(self):
+    def test_a_deleted_subvolume_with_retained_snapshots_comes_first_or_on_request_last(self):
         self.cluster.ceph("fs subvolume create cephfs kept")
         self.cluster.ceph("fs subvolume snapshot create cephfs kept first")
         self.cluster.ceph("fs subvolume rm cephfs kept --retain-snapshots")
         self.addCleanup(self.cluster.ceph, "fs subvolume snapshot rm cephfs kept first")
 
-        self.assertEqual("cephfs/kept", list(self.refresh())[-1])
+        self.assertEqual("cephfs/kept", list(self.refresh())[0])
+        self.assertEqual("kept", self.cluster.usage("--limit 0 --known-first")[-1]["name"])
 
     def test_owners_come_from_the_metadata_or_else_the_journal(self):
         rows = self.refresh()
@@ -73,7 +79,7 @@ class Ceph16Tests(ClusterTests):
 
         row = self.refresh()["rbd/late"]
 
-        self.assertEqual((4 * MIB, None), (row["used"], row["note"]))
+        self.assertEqual((4 * MIB, None, "needs 'rbd object-map rebuild'"), (row["used"], row["note"], row["remark"]))
 
     def test_striped_images_and_those_of_format_1_are_counted_with_their_snapshots(self):
         kinds = {"striped": "--image-feature layering --stripe-unit 1M --stripe-count 2", "ancient": "--image-format 1"}

@@ -44,7 +44,7 @@ class Csi16Tests(ClusterTests):
 
     def refresh(self):
         self.cluster.sidecar("volume refresh")
-        return {row["name"]: row for row in self.cluster.usage("--limit 0 --wait 300")}
+        return {row["name"]: row for row in self.cluster.usage("--limit 0 --wait 300 --wait-for-listing")}
 
     def breakdown(self, pool):
         return json.loads(self.cluster.sidecar(f"volume breakdown --pool {pool} -f json"))[0]
@@ -61,8 +61,50 @@ class Csi16Tests(ClusterTests):
         # The claim of a deleted clone is gone, so its temporary image has none.
         owned = {name: row for name, row in expected.items() if "@trash-" not in name}
         keys = ("namespace", "claim", "pv")
-        self.assertEqual(values(owned, keys), values({name: rows[name] for name in owned}, keys))
+        self.assertEqual(values(owned, keys), values({name: rows[name] for name in owned}, [f"owner_{key}" for key in keys]))
         self.assertEqual(max(row["used"] for row in expected.values()), self.cluster.usage()[0]["used"])
+
+    def test_only_the_image_of_a_claim_has_its_names_and_no_healthy_image_has_a_note(self):
+        rows = {name: row for name, row in self.refresh().items() if "@trash-" not in name}
+
+        self.assertEqual(set(self.expected["volumes"]), {name for name, row in rows.items() if row["namespace"] or row["pv"]})
+        self.assertEqual({None}, {row["note"] for row in rows.values()})
+        self.assertEqual({"holds a VolumeSnapshot"}, {row["remark"] for name, row in rows.items() if "csi-snap-" in name})
+
+    def test_hidden_snapshots_are_counted_apart(self):
+        rows = self.refresh()
+
+        self.assertEqual({0}, {rows[name]["snapshots"] for name in self.expected["volumes"]})
+        self.assertEqual({name: row["all_snapshots"] for name, row in self.expected["images"].items()},
+                         {name: row["snapshots"] + row["hidden_snapshots"] for name, row in rows.items()})
+
+    def test_pool_selects_the_images_that_a_pool_lists_and_data_pool_those_whose_data_it_has(self):
+        self.refresh()
+
+        def names(arguments):
+            return {row["name"] for row in self.cluster.usage(f"--limit 0 {arguments}")}
+
+        self.assertEqual((self.expected["images"].keys(), set()), (names("--pool kube"), names("--pool kube-data")))
+        for pool in POOLS:
+            self.assertEqual({name for name, row in self.expected["images"].items() if row["data_pool"] == pool},
+                             names(f"--data-pool {pool}"))
+
+    def test_a_key_that_is_narrowed_to_the_objects_of_rbd_causes_no_problem(self):
+        def allow(grant):
+            self.cluster.ceph(f"auth caps client.mgrp-reader.volume_usage mon 'allow r' osd '{grant}' mds 'allow r'")
+            self.cluster.sidecar("module reload volume_usage")
+
+        self.addCleanup(allow, "allow r class-read")
+        allow("allow r class-read object_prefix rbd_")
+
+        rows = self.refresh()
+
+        unknown = [row for row in rows.values() if row["used"] is None]
+        self.assertEqual({("has no fast-diff", True)}, {(row["note"], "may not list pool" in row["remark"]) for row in unknown})
+        known = {name: row["used"] for name, row in rows.items() if row["used"] is not None}
+        self.assertTrue(known)
+        self.assertEqual({name: self.expected["images"][name]["used"] for name in known}, known)
+        self.assertEqual({None}, {source["problem"] for source in json.loads(self.cluster.sidecar("volume sources -f json"))})
 
     def test_the_parts_of_each_pool_add_up_to_ceph_df(self):
         def errors():
@@ -75,7 +117,7 @@ class Csi16Tests(ClusterTests):
 
         # Ceph trims deleted snapshots and reports sizes in the background.
         print("difference from ceph df:", eventually(errors, lambda found: max(found.values()) <= 0.02, timeout=90))
-        by_pool = {total["pool"]: total["used"] for total in self.cluster.usage("--by pool")}
+        by_pool = {total["data_pool"]: total["used"] for total in self.cluster.usage("--by data_pool")}
         for pool in POOLS:
             self.assertEqual(sum(row["used"] for row in self.expected["images"].values() if row["data_pool"] == pool), by_pool[pool])
 
@@ -97,14 +139,15 @@ class Csi16Tests(ClusterTests):
         self.assertEqual({name: 0 for name in missing}, {row["name"]: row["clients"] for row in rows})
         self.assertTrue(all(row["created"] for row in rows))
 
-    def test_a_pool_above_the_limit_is_not_listed_and_the_note_names_the_option(self):
+    def test_a_pool_above_the_limit_is_not_listed_and_the_remark_names_the_option(self):
         self.cluster.sidecar("config set mgr mgr/volume_usage/scan_max_objects 5")
         self.addCleanup(self.cluster.sidecar, "config rm mgr mgr/volume_usage/scan_max_objects")
 
-        rows = eventually(lambda: list(self.refresh().values()), lambda rows: rows[-1]["used"] is None)
+        unknown = eventually(lambda: [row for row in self.refresh().values() if row["used"] is None])
 
-        self.assertIsNotNone(rows[0]["used"])
-        self.assertIn("mgr/volume_usage/scan_max_objects", rows[-1]["note"])
+        self.assertIsNotNone(self.cluster.usage("--known-first")[0]["used"])
+        self.assertEqual("has no fast-diff", unknown[0]["note"])
+        self.assertIn("mgr/volume_usage/scan_max_objects", unknown[0]["remark"])
 
     def test_a_migration_and_a_damaged_image_hide_nothing_else(self):
         self.cluster.shell("rbd create -s 8 kube/moving; rbd migration prepare kube/moving kube-data/moving")

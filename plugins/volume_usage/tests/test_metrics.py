@@ -3,6 +3,7 @@ from unittest import mock
 
 from test_accounting import image
 from volume_usage import metrics
+from volume_usage.volume import Owner, Role, Volume
 
 
 class FakeGauge:
@@ -17,7 +18,22 @@ class FakeGauge:
         self.series.discard(frozenset(labels.items()))
 
 
-class SeriesLimitTests(unittest.TestCase):
+class SeriesTests(unittest.TestCase):
+    def test_a_helper_image_has_its_claim_only_in_a_series_of_its_own(self):
+        gauges = {name: FakeGauge() for name in ("USED", "SIZE", "SNAPSHOTS", "MEASURED", "CLAIM", "HELPER")}
+        with mock.patch.multiple(metrics, _volumes=set(), _claims={}, **gauges):
+            for claim in ("old", "orders"):
+                helper = Volume("snap", Owner("shop"), 0, 10, 1, role=Role.SNAPSHOT, created_for=Owner("shop", claim, "pvc-1"))
+                metrics.publish("rbd", "kube", helper)
+
+            image = {"kind": "rbd", "pool": "kube", "name": "snap"}
+            self.assertEqual([{**image, "pvc_namespace": "shop", "pvc": "", "pv": ""}], list(map(dict, gauges["SIZE"].series)))
+            self.assertEqual([{**image, "owner_namespace": "shop", "owner_pvc": "orders", "owner_pv": "pvc-1"}],
+                             list(map(dict, gauges["HELPER"].series)))
+            self.assertEqual(set(), gauges["CLAIM"].series)
+            metrics.remove("rbd", "kube", helper)
+            self.assertEqual(set(), gauges["HELPER"].series)
+
     def test_claim_series_give_way_to_the_series_of_volumes(self):
         gauges = {name: FakeGauge() for name in ("USED", "SIZE", "SNAPSHOTS", "MEASURED", "CLAIM")}
         volumes = [image(f"csi-vol-{number}", 1, measured_at=1.0) for number in range(10)]

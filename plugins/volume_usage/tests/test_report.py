@@ -12,7 +12,7 @@ sys.path[:0] = [str(SDK), str(PLUGIN.parent)]
 
 from volume_usage import report, source  # noqa: E402
 from volume_usage.source import Pace, Source  # noqa: E402
-from volume_usage.volume import Owner, Volume, unreadable  # noqa: E402
+from volume_usage.volume import Count, Owner, Role, Volume, unreadable  # noqa: E402
 
 SHOP = Owner("shop", "orders", "pvc-1")
 
@@ -50,22 +50,61 @@ class SourceTests(unittest.TestCase):
 
 
 class ReportTests(SourceTests):
-    def test_a_provisional_value_does_not_replace_a_measured_one(self):
-        first, bound = Volume("a", used=9), Volume("a", used=2, is_provisional=True)
+    def test_a_helper_image_names_its_claim_only_in_the_owner_fields_and_in_totals_by_claim(self):
+        helper = Volume("snap", Owner("shop"), 1, 10, 1, role=Role.SNAPSHOT, created_for=SHOP)
+        pool = self.refreshed("rbd", "rbd", [Volume("a", SHOP, 5, 10, 0), helper])
 
-        self.assertEqual([bound], self.refreshed("rbd", "rbd", [bound, OSError("lost")]).volumes)
-        self.assertEqual([first], self.refreshed("rbd", "rbd", [first], [bound, OSError("lost")]).volumes)
+        row = rows_of(report.largest(report.select([pool], None, "snap"), 0))[0]
+        self.assertEqual([None, None, "orders", "pvc-1"], [row[key] for key in ("claim", "pv", "owner_claim", "owner_pv")])
+        self.assertEqual(["a"], [row.volume.name for row in report.select([pool], None, "pvc-1")])
+        total, = rows_of(report.totals(report.select([pool], None, "pvc-1", by_claim=True), "claim"))
+        self.assertEqual(("orders", 6), (total["claim"], total["used"]))
+
+    def test_a_helper_image_keeps_its_claim_during_the_next_refresh(self):
+        first = Volume("snap", role=Role.SNAPSHOT, created_for=SHOP)
+        second = Volume("snap", role=Role.SNAPSHOT, created_for=Owner("shop"), is_provisional=True)
+
+        self.assertEqual(SHOP, self.refreshed("rbd", "rbd", [first], [second, OSError("lost")]).volumes[0].belongs_to)
+
+    def test_totals_by_pool_follow_the_pool_of_the_rows_and_those_by_data_pool_the_data(self):
+        volumes = [Volume("a", used=5, data_pool="kube"), Volume("b", used=7, data_pool="data")]
+        rows = report.select([self.refreshed("rbd", "kube", volumes)], None, None)
+
+        for by, expected in (("pool", {"kube": 12}), ("data_pool", {"kube": 5, "data": 7})):
+            self.assertEqual(expected, {total[by]: total["used"] for total in rows_of(report.totals(rows, by))})
+
+    def test_a_lower_bound_is_a_remark_and_not_a_note(self):
+        rows = report.select([self.refreshed("cephfs", "fs", [Volume("a", SHOP, 5, 10, 2)])], None, None)
+
+        total, = rows_of(report.totals(rows, "pool"))
+        self.assertEqual((None, "lower bound: the snapshots of 1 are not measured"), (total["note"], total["remark"]))
+
+    def test_the_columns_of_release_0_9_come_first(self):
+        rows = report.select([pool := self.refreshed("rbd", "rbd", [Volume("a")])], None, None)
+        for table, released in (
+                (report.largest(rows, 0), "namespace claim kind pool name used size full snapshots age pv note "),
+                (report.totals(rows, "namespace"), "namespace volumes used at_least size snapshots age note "),
+                (report.totals(rows, "pool"), "kind pool volumes used at_least size snapshots age note "),
+                (report.source_table([pool]), "pool kind volumes refreshed state problem ")):
+            self.assertEqual(released, " ".join(rows_of(table)[0])[:len(released)])
+
+    def test_a_volume_with_neither_usage_nor_size_comes_first_unless_known_ones_are_asked_for(self):
+        volumes = [Volume("known", used=5), Volume("sized", size=50), Volume("retained")]
+        rows = report.select([self.refreshed("cephfs", "fs", volumes)], None, None)
+
+        self.assertEqual(["retained", "sized", "known"], [row["name"] for row in rows_of(report.largest(rows, 0))])
+        self.assertEqual(["known"], [row["name"] for row in rows_of(report.largest(rows, 1, known_first=True))])
 
     def test_a_failure_is_logged_once(self):
         self.refreshed("rbd", "rbd", *[[unreadable("a", IndexError("odd")), OSError("lost")]] * 2)
 
         self.assertEqual(2, self.log.warning.call_count)
 
-    def test_an_image_of_unknown_usage_displaces_no_known_one_and_makes_its_total_unknown(self):
+    def test_an_image_of_unknown_usage_is_sorted_by_its_size_and_makes_its_total_unknown(self):
         volumes = [Volume("small", SHOP, 5, 100, 0), Volume("unknown", SHOP, None, 50, 0), Volume("big", used=70)]
         rows = report.select([self.refreshed("rbd", "rbd", volumes)], None, None)
 
-        self.assertEqual(["big", "small"], [row["name"] for row in rows_of(report.largest(rows, 2))])
+        self.assertEqual(["big", "unknown"], [row["name"] for row in rows_of(report.largest(rows, 2))])
         shop = rows_of(report.totals(rows, "namespace"))[1]
         self.assertEqual(("shop", None, 5, 150), (shop["namespace"], shop["used"], shop["at_least"], shop["size"]))
 
@@ -115,3 +154,60 @@ class ReportTests(SourceTests):
                 pace.wait()
 
         self.assertEqual([0, 0.25, 0.5], [call.args[0] for call in pace.stopping.wait.call_args_list])
+
+
+class ListingTests(SourceTests):
+    PLAIN = Volume("plain", SHOP, None, 100, 0, note="has no fast-diff", listing_prefix="rbd_data.a")
+    COUNTED = Count("plain", "rbd_data.a", 8, 0, listed_at=1000)
+
+    @staticmethod
+    def listing(*counts):
+        return lambda: (count for count in counts)
+
+    def values(self, *refreshes):
+        pool = self.refreshed("rbd", "rbd", *refreshes)
+        self.assertIsNone(report.find_problem(pool))
+        return [(volume.used, volume.note, volume.remark) for volume in pool.volumes]
+
+    def test_a_long_listing_delays_no_refresh_and_fills_in_its_rows_later(self):
+        may_end = threading.Event()
+        self.addCleanup(may_end.set)
+
+        def slow():
+            may_end.wait(60)
+            yield self.COUNTED
+
+        sizes = iter([5, 6])
+        pool = Source("rbd", "rbd", lambda: (step for step in [Volume("fast", used=next(sizes), snapshots=0), self.PLAIN, slow]))
+        for used in (5, 6):
+            pool.refresh_if_due(0, Pace(lambda: 1e9), Pace(lambda: 1e9))
+            pool._thread.join(30)
+            self.assertEqual([("fast", used), ("plain", None)], [(row.volume.name, row.volume.used) for row in report.list_rows(pool)])
+
+        state, = rows_of(report.source_table([pool]))
+        self.assertEqual(("idle", None, "running"), (state["state"], state["problem"], state["listing"]))
+        with mock.patch.object(source, "_SHORT_LISTING_S", 0):
+            self.assertEqual((False, True), (pool.is_busy(with_long_listing=False), pool.is_busy(with_long_listing=True)))
+        with mock.patch.object(source, "_SHORT_LISTING_S", 600):
+            self.assertTrue(pool.is_busy(with_long_listing=False))
+        may_end.set()
+        pool.join(60)
+        self.assertEqual(([6, 8], False), ([volume.used for volume in pool.volumes], pool.is_listing))
+        self.assertEqual(8, self.metrics.publish.call_args.args[2].used)
+
+    def test_a_count_lasts_until_the_next_one_is_complete(self):
+        unfinished = Count("plain", "rbd_data.a", remark="counting", is_provisional=True)
+
+        self.assertEqual([(None, "has no fast-diff", "counting")], self.values([self.PLAIN, self.listing(unfinished)]))
+        self.assertEqual([(8, None, None)], self.values([self.PLAIN, self.listing(self.COUNTED)], [self.PLAIN, self.listing(unfinished)]))
+
+    def test_a_failed_listing_makes_the_usage_unknown_and_is_not_a_problem_of_the_source(self):
+        refreshes = [[self.PLAIN, self.listing(count)] for count in (self.COUNTED, Count("plain", "rbd_data.a", remark="denied"))]
+
+        self.assertEqual([(None, "has no fast-diff", "denied")], self.values(*refreshes))
+
+    def test_a_new_image_does_not_get_the_count_of_an_old_one_with_its_name(self):
+        new = Volume("plain", note="has no fast-diff", listing_prefix="rbd_data.b")
+
+        self.assertEqual([(None, "has no fast-diff", None)],
+                         self.values([self.PLAIN, self.listing(self.COUNTED)], [new, self.listing(self.COUNTED)]))
