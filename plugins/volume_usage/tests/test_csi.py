@@ -183,16 +183,25 @@ class Csi16Tests(ClusterTests):
             [PROMETHEUS, f"--web.listen-address=127.0.0.1:{ports[2]}"], cwd=cluster.folder, stderr=subprocess.DEVNULL))
         query = re.search(r"```promql\n(.*?)```", (PLUGIN / "README.md").read_text(), re.DOTALL)[1]
 
-        def writers():
-            cluster.shell("python3 write.py")
-            url = f"http://127.0.0.1:{ports[2]}/api/v1/query?{urlencode({'query': query})}"
+        def evaluate(expression):
+            url = f"http://127.0.0.1:{ports[2]}/api/v1/query?{urlencode({'query': expression})}"
             try:
                 with build_opener(ProxyHandler({})).open(url, timeout=30) as reply:
                     return [series["metric"] for series in json.load(reply)["data"]["result"] if float(series["value"][1]) > 0]
             except OSError:
                 return []
 
+        def writers():
+            cluster.shell("python3 write.py")
+            return evaluate(query)
+
         self.assertEqual([{"pvc_namespace": "shop", "pvc": "orders"}], eventually(writers, timeout=120))
+        # A claim has one series of each released metric, although it has helper images.
+        claims = evaluate('ceph_module_volume_usage_size_bytes{pv!=""}')
+        self.assertEqual(len(claims), len({labels["pv"] for labels in claims}))
+        helpers = evaluate("ceph_module_volume_usage_rbd_helper_info")
+        self.assertTrue({labels["owner_pv"] for labels in helpers} & {labels["pv"] for labels in claims})
+        eventually(lambda: evaluate('ceph_module_volume_usage_listed_timestamp_seconds{pool="kube"}'))
 
 
 class Csi20Tests(Csi16Tests):
