@@ -30,7 +30,7 @@ internal sealed class GarbageLimit
     private long _confirmedBytes;
     private int _quietPeriods;
 
-    /// <summary>The periods of ten seconds after which to collect again. .NET frees a pooled array only after a minute without use.</summary>
+    /// <summary>The periods of 10 s after which to collect again. .NET frees a pooled array only after a minute without use.</summary>
     public static int[] Rechecks { get; } = [1, 2, 9, 10];
 
     /// <summary>Takes a measurement. Returns whether the heap has grown enough that <see cref="IsDue"/> can be true.</summary>
