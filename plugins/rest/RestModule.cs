@@ -101,7 +101,7 @@ public sealed class RestModule : ServerModule
 
     /// <summary>Creates a key and shows it, once.</summary>
     [ModuleCommand("auth_key_create", Permission = Admin, Description = "Create an API key and print it once")]
-    public Task<string> CreateKeyAsync(
+    public async Task<string> CreateKeyAsync(
         [Argument(Description = "The key's name, which clients send as the user name", Example = "grafana")] string keyName,
         CancellationToken cancellationToken,
         [Argument(Description = "Allow only requests that change nothing", Example = "true")] bool readOnly = false,
@@ -110,7 +110,12 @@ public sealed class RestModule : ServerModule
         [Argument(Description = "With --module: how long the key is valid", Example = "90d")] string? expires = null)
     {
         var scope = KeyScope.FromArguments(module, pathPrefix, readOnly, expires, Host.Time.GetUtcNow());
-        return Keys.CreateAsync(keyName, readOnly, scope, cancellationToken);
+        if (scope is not null)
+        {
+            await scope.RequireModuleAsync(new ClusterView(Host), cancellationToken);
+        }
+
+        return await Keys.CreateAsync(keyName, readOnly, scope, cancellationToken);
     }
 
     /// <summary>Deletes a key.</summary>

@@ -31,6 +31,8 @@ public sealed class ModuleKeyTests
     private readonly ConcurrentQueue<RouteCall> _calls = new();
     private readonly ManualTimeProvider _time = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
+    private Func<CommandReply> _listModules = static () => CommandReply.Success("""[{"name": "quotas", "state": "running"}]""");
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -173,6 +175,49 @@ public sealed class ModuleKeyTests
         Assert.DoesNotContain(rest.Host.Store.Keys, static key => key.EndsWith("/red", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_mistyped_flag_is_not_taken_for_a_module()
+    {
+        await using var rest = await StartAsync();
+
+        var reply = await rest.Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = "red", ["module"] = "readonly" });
+
+        Assert.Equal(-ErrorCode.Invalid, reply.Code);
+        Assert.Matches("no module 'readonly'.*'ceph module ls'.*--read-only", reply.Status);
+        Assert.DoesNotContain(rest.Host.Store.Keys, static key => key.EndsWith("/red", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("disabled")]
+    [InlineData("failed")]
+    public async Task A_module_that_does_not_run_gets_a_key(string state)
+    {
+        _listModules = () => CommandReply.Success($$"""[{"name": "idle", "state": "{{state}}"}]""");
+        await using var rest = await StartAsync();
+
+        await rest.Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = "red", ["module"] = "idle" });
+
+        Assert.Contains("module-keys/red", rest.Host.Store.Keys);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Without_the_list_of_modules_only_a_key_for_one_module_is_refused(bool hostCallFails)
+    {
+        _listModules = () => hostCallFails
+            ? throw new ModuleCallException(-ErrorCode.TimedOut, "too slow")
+            : CommandReply.Failure(ErrorCode.TimedOut, "too slow");
+        await using var rest = await StartAsync();
+
+        var reply = await rest.Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = "red", ["module"] = "quotas" });
+
+        Assert.Equal(-ErrorCode.InputOutput, reply.Code);
+        Assert.Matches("no key was created.*list of modules.*too slow", reply.Status);
+        Assert.DoesNotContain(rest.Host.Store.Keys, static key => key.EndsWith("/red", StringComparison.Ordinal));
+        Assert.True((await rest.Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = "red" })).IsSuccess);
+    }
+
     /// <summary>Versions up to 0.9.0 look for a key only under <c>keys/</c> and <c>read-only-keys/</c>.</summary>
     [Fact]
     public async Task The_key_is_stored_only_where_earlier_versions_do_not_look()
@@ -287,6 +332,9 @@ public sealed class ModuleKeyTests
     {
         setup.Time = _time;
         setup.Documents["module_features"] = Features;
+        var otherCommands = setup.AnswerCommand!;
+        setup.AnswerCommand = (target, command) =>
+            (string?)command["prefix"] == "module ls" ? _listModules() : otherCommands(target, command);
         if (stored is not null)
         {
             setup.Store["module-keys/old"] = stored;

@@ -57,6 +57,28 @@ internal sealed partial record KeyScope(string Module, string PathPrefix, bool I
             ? module
             : null;
 
+    /// <summary>Ceph's parser takes a mistyped flag, such as <c>readonly</c>, for the module, so an unknown name is refused.</summary>
+    public async Task RequireModuleAsync(ClusterView cluster, CancellationToken cancellationToken)
+    {
+        JsonElement modules;
+        try
+        {
+            modules = await cluster.ModulesAsync(cancellationToken);
+        }
+        catch (Exception error) when (error is ProblemException or ModuleCallException or JsonException)
+        {
+            throw new CommandException(
+                ErrorCode.InputOutput,
+                $"no key was created, because the list of modules could not be read to check '{Module}': {error.Message}; "
+                    + "repeat the command when 'ceph module ls' works");
+        }
+
+        if (!modules.EnumerateArray().Any(module => module.Text("name") == Module))
+        {
+            throw Invalid($"there is no module '{Module}'; 'ceph module ls' lists the modules. For a read-only key, write --read-only");
+        }
+    }
+
     /// <summary>The flags of <c>auth_key_create</c> for a key with the same rights.</summary>
     public string ToFlags() =>
         $" --module {Module}{(PathPrefix is "" ? "" : $" --path-prefix {PathPrefix}")}{(IsReadOnly ? " --read-only" : "")}";
