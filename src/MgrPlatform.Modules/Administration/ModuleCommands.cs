@@ -105,7 +105,7 @@ internal sealed class ModuleCommands(
         var data = StoreVersionRecord.Records.Find(env.Backend.Store, agent.Name);
         json["store_version"] = data.Exists ? data.Value?.Version : 1;
         json["store_migrating_from"] = data.Value?.MigratingFrom;
-        json["store_copies"] = new JsonArray([.. StoreCopyRecord.Of(env.Backend.Store, agent.Name).Copies.Select(Describe)]);
+        json["store_copies"] = new JsonArray([.. StoreCopyRecord.Of(env.Backend.Store, agent.Name).InNumberOrder().Select(Describe)]);
         var readiness = Readiness.Of(env, agent.Name, agent);
         var works = readiness.WorksAfter(env.Options.Restarts.ProvenAfter);
         json["works"] = works;

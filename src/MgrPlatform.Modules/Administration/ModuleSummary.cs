@@ -24,7 +24,8 @@ internal sealed class ModuleSummary(
         var status = agent.Status();
         var text = new StringBuilder();
         var data = ("Stored data:", DataVersion(store, agent.Name));
-        var copies = StoreCopyRecord.Of(store, agent.Name).Copies.Select(static (copy, index) => ($"Copy {index + 1}:", copy.Describe()));
+        var copies = StoreCopyRecord.Of(store, agent.Name).InNumberOrder()
+            .Select(static (copy, index) => ($"Copy {index + 1}:", copy.Describe()));
         AppendRows(text, "", [.. Overview(agent, status), data, .. copies, .. packages.Describe(agent.Name)]);
         if (agent.Plugin is { Problem: null } plugin)
         {

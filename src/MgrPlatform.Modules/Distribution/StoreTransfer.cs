@@ -13,14 +13,14 @@ namespace MgrPlatform.Modules.Distribution;
 internal sealed class StoreTransfer(
     HostEnvironment env, ModuleDirectory modules, PackageStore store, PackageChanges changes, ChangePlanner planner, PackageLocks locks)
 {
-    /// <param name="copy">The number of a copy, from 1 for the newest; null for the present data.</param>
+    /// <param name="copy">A number from <see cref="StoreCopyRecord.InNumberOrder"/>; null for the present data.</param>
     public async Task<CommandResult> ExportAsync(string module, int? copy, CancellationToken cancellationToken)
     {
         RequireName(module);
         var copies = new StoreCopies(env, module);
         if (copy is { } number)
         {
-            var all = copies.Record.Copies;
+            var all = copies.Record.InNumberOrder();
             var wanted = all.ElementAtOrDefault(number - 1) ?? throw new CommandException(
                 Errno.NotFound, $"the cluster keeps {all.Length} copies of the store of {module}; 'ceph module info {module}' lists them");
             return new CommandResult(0, await copies.LoadFileAsync(wanted, cancellationToken), "");

@@ -100,6 +100,22 @@ internal sealed record Expectation
     public Expectation WithCopies(IEnumerable<Copy> copies) =>
         this with { Copies = copies.Reverse().Aggregate((Copy?)null, static (older, copy) => copy with { Older = older }) };
 
+    /// <summary>Sorts the copies that a command lists, newest first. The numbers show the age of all but the additional ones.</summary>
+    public List<Data> SortByAge(IReadOnlyList<Data> listed)
+    {
+        var known = AllCopies.Select(static copy => copy.Data).ToList();
+        var sorted = listed.Where(data => !IsAdditional(data)).ToList();
+        foreach (var data in known.Where(IsAdditional).Intersect(listed))
+        {
+            var older = sorted.FindIndex(other => known.IndexOf(other) > known.IndexOf(data));
+            sorted.Insert(older < 0 ? sorted.Count : older, data);
+        }
+
+        return sorted;
+    }
+
+    public bool IsAdditional(Data data) => AllCopies.Any(copy => copy.Data == data && copy.IsAdditional);
+
     public override string ToString() =>
         $"version {Installed?.Code.Version} after {Installed?.Previous?.Code.Version}, option '{Option}', data {Data}";
 
@@ -199,11 +215,14 @@ internal sealed record Expectation
     {
         var fits = !isLeftover || Data.Keys.Length <= Data.MaxCopyBytes;
         var isWorthKeeping = keepsCopy && fits && Data.Keys.Length > 0 && Data.Keys != wanted.Keys;
-        return (isWorthKeeping ? Keep(Data, isLeftover) : this) with { Data = wanted, Migration = null };
+        var isAdditional = Data.MigratingFrom is not null && Migration?.Before is not null;
+        return (isWorthKeeping ? Keep(Data, isLeftover, isAdditional) : this) with { Data = wanted, Migration = null };
     }
 
-    private Expectation Keep(Data data, bool isRedundant) =>
-        WithCopies([new Copy(data, isRedundant), .. AllCopies.Where(copy => copy.Data != data)]);
+    private Expectation Keep(Data data, bool isRedundant, bool isAdditional = false) =>
+        isAdditional && AllCopies.Any(copy => copy.Data == data && !copy.IsAdditional)
+            ? WithCopies(AllCopies.Select(copy => copy.Data == data ? copy with { IsRedundant = isRedundant } : copy))
+            : WithCopies([new Copy(data, isRedundant, isAdditional), .. AllCopies.Where(copy => copy.Data != data)]);
 
     /// <param name="Option">What the upgrade to it did to the option; null if it left it as it was.</param>
     public sealed record Package(Code Code, Package? Previous = null, OptionChange? Option = null);
@@ -212,7 +231,8 @@ internal sealed record Expectation
 
     /// <summary>A linked list, because states are compared by value.</summary>
     /// <param name="IsRedundant">It has been restored, or has only the leftovers of a migration that was undone.</param>
-    public sealed record Copy(Data Data, bool IsRedundant, Copy? Older = null);
+    /// <param name="IsAdditional">It holds an unfinished migration that has a copy, so it is numbered after the other copies.</param>
+    public sealed record Copy(Data Data, bool IsRedundant, bool IsAdditional, Copy? Older = null);
 
     /// <param name="Before">Its copy; null if it has none.</param>
     /// <param name="Result">The keys at its end.</param>

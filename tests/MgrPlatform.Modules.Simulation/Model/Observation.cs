@@ -2,7 +2,7 @@ namespace MgrPlatform.Modules.Simulation.Model;
 
 /// <summary>What an operator's commands show of a module that nothing is changing.</summary>
 /// <param name="Version">That of the installed package; null for a plugin directory.</param>
-/// <param name="Copies">Newest first.</param>
+/// <param name="Copies">In the order of their numbers.</param>
 internal sealed record Observation(int? Version, int? PreviousVersion, string? Option, Data Data, IReadOnlyList<Data> Copies)
 {
     public override string ToString() =>

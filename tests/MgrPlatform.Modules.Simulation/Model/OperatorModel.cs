@@ -167,6 +167,8 @@ internal sealed class OperatorModel(World world, string module)
         Require(state => seen.Copies.Count == Expectation.MaxCopies || !Missing(state).Any(), "replaced data is in no copy", detail);
         Require(state => Missing(state).Count() <= _namedEvictions, "a copy is gone, and the log names no eviction", detail);
         Require(EvictsRedundantCopiesFirst, "a needed copy is evicted before a redundant one", detail);
+        Require(NumbersAdditionalCopiesLast, "a copy of an unfinished migration takes the number of another copy", detail);
+        Require(state => !IsCalm || NumbersOtherCopiesByAge(state), "the copies are not numbered newest first", detail);
         CountEffects(seen);
 
         _states = [.. _states.Select(Adopt)];
@@ -181,12 +183,26 @@ internal sealed class OperatorModel(World world, string module)
 
         // The newest copy of an earlier version stays even if it is redundant, because a rollback needs it.
         bool EvictsRedundantCopiesFirst(Expectation state) => Missing(state).All(static copy => copy.IsRedundant)
-            || !seen.Copies.Intersect(_redundantCopies).Any(data => IsRedundant(state, data) && !IsWayBack(data));
+            || !seen.Copies.Intersect(_redundantCopies).Any(data => IsRedundant(state, data) && !IsWayBack(state, data));
 
-        bool IsWayBack(Data data) => data == seen.Copies.FirstOrDefault(copy => copy.Version < seen.Copies[0].Version);
+        bool IsWayBack(Expectation state, Data data)
+        {
+            var byAge = state.SortByAge(seen.Copies);
+            return data == byAge.Find(copy => copy.Version < byAge[0].Version);
+        }
 
-        Expectation Adopt(Expectation state) => state.WithCopies(
-            seen.Copies.Select(data => new Expectation.Copy(data, IsRedundant(state, data)))) with
+        bool NumbersAdditionalCopiesLast(Expectation state) =>
+            state.SortByAge(seen.Copies).OrderBy(state.IsAdditional).SequenceEqual(seen.Copies);
+
+        // A fault can leave the copy of a migration that never began, which makes equal data newer than the model knows.
+        bool NumbersOtherCopiesByAge(Expectation state)
+        {
+            var expected = state.AllCopies.Where(static copy => !copy.IsAdditional).Select(static copy => copy.Data).ToList();
+            return expected.Intersect(seen.Copies).SequenceEqual(seen.Copies.Intersect(expected));
+        }
+
+        Expectation Adopt(Expectation state) => state.WithCopies(state.SortByAge(seen.Copies)
+            .Select(data => new Expectation.Copy(data, IsRedundant(state, data), state.IsAdditional(data)))) with
         {
             Migration = state.Migration?.Before is { } before && !seen.Copies.Contains(before)
                 ? state.Migration with { Before = null }

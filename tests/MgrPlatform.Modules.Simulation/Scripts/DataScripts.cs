@@ -12,6 +12,7 @@ internal static class DataScripts
         ("a half-done migration of level 0.8 needs --restore-data, and is kept", HalfDoneAtReleasedLevelAsync),
         ("a plain rollback undoes a half-done migration of level 0.9, and keeps it", HalfDoneAsync),
         ("an automatic undo keeps the leftovers of the migration", LeftoversAsync),
+        ("an import numbers the half-done migration that it replaces last", ImportOverHalfDoneAsync),
         ("a restore takes the newest readable copy, and keeps what it replaces", RestoreAsync),
         ("failed upgrades do not evict the only copy of newer data", FailedUpgradesAsync),
         ("imports evict the oldest copy, but not the one that a rollback needs", EvictionAsync),
@@ -38,7 +39,7 @@ internal static class DataScripts
         var halfDone = (await s.SettleAsync(second)).Data;
         await s.SucceedAsync(new Order.Rollback(Module) { RestoresData = true });
         var seen = await s.SettleAsync(first);
-        Expect(seen.Copies.Contains(halfDone), "a copy of the partly migrated data", seen);
+        Expect(seen.Copies.SequenceEqual([seen.Data, halfDone]), "the restored data, and then the partly migrated data", seen);
     }
 
     private static async Task HalfDoneAsync(Script s)
@@ -49,7 +50,7 @@ internal static class DataScripts
         var halfDone = (await s.SettleAsync(second)).Data;
         await s.SucceedAsync(new Order.Rollback(Module));
         var seen = await s.SettleAsync(first);
-        Expect(seen.Copies.Contains(halfDone), "a copy of the partly migrated data", seen);
+        Expect(seen.Copies.SequenceEqual([seen.Data, halfDone]), "the restored data, and then the partly migrated data", seen);
     }
 
     private static async Task LeftoversAsync(Script s)
@@ -58,7 +59,18 @@ internal static class DataScripts
         await s.InstallAsync(first);
         await s.FailAsync(new Order.Upgrade(s.FailingMigration(storeVersion: 2)), Errno.Invalid);
         var seen = await s.SettleAsync(first);
-        Expect(seen.Copies is [{ MigratingFrom: 1 }, ..], "a copy of the partly migrated data", seen);
+        Expect(seen.Copies is [{ Version: 1 }, { MigratingFrom: 1 }], "the restored data, and then the partly migrated data", seen);
+    }
+
+    private static async Task ImportOverHalfDoneAsync(Script s)
+    {
+        await s.InstallAsync(s.Version());
+        var before = new Data(s.Keys);
+        await s.FailAsync(new Order.Upgrade(s.FailingMigration(storeVersion: 2)) { WatchSeconds = 0 }, Errno.Invalid);
+        await s.SettleAsync();
+        await s.SucceedAsync(s.Import(storeVersion: 2));
+        var seen = await s.SettleAsync();
+        Expect(seen.Copies is [var first, { MigratingFrom: 1 }] && first == before, "the data from before the migration first", seen);
     }
 
     private static async Task RestoreAsync(Script s)

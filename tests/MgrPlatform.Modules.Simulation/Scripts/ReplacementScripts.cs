@@ -16,7 +16,7 @@ internal static class ReplacementScripts
         ("half-replaced data is not kept as a copy", HalfReplacedAsync),
         ("a restore that evicts its own copy survives a failover", EvictedDuringRestoreAsync),
         ("data that an older manager writes before a replacement is kept", WrittenMeanwhileAsync),
-        ("a second copy of one replacement is evicted before the first", SecondCopyAsync),
+        ("a second copy of one replacement is numbered after the first, and evicted before it", SecondCopyAsync),
         ("an import discards the state that the module hands over", HandOverAsync),
         ("an import stops the module before its commit", StopBeforeImportAsync),
         ("an import of a later version or during a watch is refused", RefusedImportAsync),
@@ -72,10 +72,12 @@ internal static class ReplacementScripts
     {
         await s.InstallAsync(s.Version());
         var import = s.Import();
+        var first = new Data(s.Keys);
         await s.SucceedAsync(import);
         await InterruptWithWriteAsync(s, new Order.Import(Module, import.File));
         var seen = await s.SettleAsync();
-        Expect(seen.Copies[0].Keys.Contains("other=", StringComparison.Ordinal), "a copy with that write", seen);
+        Expect(seen.Copies[^1].Keys.Contains("other=", StringComparison.Ordinal), "a last copy with that write", seen);
+        Expect(seen.Copies[0] == first, "the copy of the first import as copy 1", seen);
     }
 
     private static async Task SecondCopyAsync(Script s)
@@ -83,6 +85,8 @@ internal static class ReplacementScripts
         await s.InstallAsync(s.Version());
         var whole = new Data(s.Keys);
         await InterruptWithWriteAsync(s, s.Import());
+        var interrupted = await s.SettleAsync();
+        Expect(interrupted.Copies is [var first, _] && first == whole, "the first copy as copy 1", interrupted);
         await s.SucceedAsync(s.Import());
         await s.SucceedAsync(s.Import());
         var seen = await s.SettleAsync();

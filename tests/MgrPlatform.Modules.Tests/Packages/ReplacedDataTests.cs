@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Storage;
@@ -30,7 +31,24 @@ public sealed class ReplacedDataTests
         await host.AskAsync($"module rollback hello{flag}");
 
         Assert.Equal("city", await KeysAsync(host));
-        Assert.Equal("city moved", await KeysAsync(host, " --copy 1"));
+        Assert.Equal(("city", "city moved"), (await KeysAsync(host, " --copy 1"), await KeysAsync(host, " --copy 2")));
+        Assert.Matches(@"Copy 1: +version 1.*\s+Copy 2: +version 2", await host.AskAsync("module info hello --format plain"));
+        var listed = JsonNode.Parse(await host.AskAsync("module info hello --format json"))!["store_copies"]!.AsArray();
+        Assert.Equal([1, 2], listed.Select(static copy => (int)copy!["store_version"]!));
+        var stored = new StoredData(host.Test.Backend.Store, "hello");
+        Assert.Equal([(2, 2), (1, 1)], stored.Copies.Select(copy => (copy.StoreVersion, stored.NumberOf(copy))));
+    }
+
+    /// <summary>mgrp 0.9 makes this copy too.</summary>
+    [Fact]
+    public async Task The_result_of_a_finished_migration_is_copy_1_after_an_automatic_rollback()
+    {
+        const string Code = "def migrate_store(self, old): self.set_store('moved', 'yes')\n    def serve(self): 1 / 0";
+        await using var host = await StartAsync();
+
+        await host.RefusesAsync("module upgrade hello --watch-seconds 600", Second(host, Code), "was restored with its data");
+
+        Assert.Equal(("city moved", "city"), (await KeysAsync(host, " --copy 1"), await KeysAsync(host, " --copy 2")));
     }
 
     [Fact]
@@ -53,6 +71,17 @@ public sealed class ReplacedDataTests
     }
 
     [Fact]
+    public void An_additional_copy_of_equal_data_changes_no_number()
+    {
+        var copy = new StoreCopy("1-a", Pieces: 1, "a", StoreVersion: 2, Keys: 1, DateTimeOffset.UnixEpoch, "before an import");
+        var record = new StoreCopyRecord(StoreCopyRecord.CurrentFormat, [copy with { Sha256 = "b" }, copy, copy with { Sha256 = "c" }]);
+
+        record = record.With(copy with { Upload = "2-b", IsAdditional = true });
+
+        Assert.Equal(["b", "a", "c"], record.InNumberOrder().Select(static each => each.Sha256));
+    }
+
+    [Fact]
     public async Task Failed_upgrades_evict_their_own_copies_and_name_them()
     {
         await using var host = await StartAsync();
@@ -65,7 +94,7 @@ public sealed class ReplacedDataTests
             reply = (await host.SayAsync("module upgrade hello --watch-seconds 600", Second(host, Fails))).Status;
         }
 
-        Assert.Equal("city precious", await KeysAsync(host, " --copy 3"));
+        Assert.Equal("city precious", await KeysAsync(host, " --copy 1"));
         Assert.Matches("note: hello: a copy of its store was deleted .version 2, 2 key", reply);
         Assert.Equal(5, host.Test.Backend.ClusterLog.Count(static entry => $"{entry}".Contains("was deleted", StringComparison.Ordinal)));
     }
@@ -125,7 +154,7 @@ public sealed class ReplacedDataTests
     {
         const string Copy = """
             {"upload":"1-a","pieces":1,"sha256":"00","store_version":1,"keys":1,"time":"2027-01-15T08:00:00+00:00","reason":"r",
-             "was_restored":true,"is_leftover":true}
+             "was_restored":true,"is_leftover":true,"is_additional":true}
             """;
         var keys = KeySnapshot.Of(new Dictionary<string, string>
         {
@@ -138,6 +167,7 @@ public sealed class ReplacedDataTests
         });
 
         Assert.True(StoreCopyRecord.Of(keys, "m") is { Copies: [{ WasRestored: true, IsLeftover: true }], Imports: ["4100.1-00"] });
+        Assert.True(StoreCopyRecord.Of(keys, "m").Copies[0].IsAdditional);
         Assert.True(PendingChange.Find(keys, "m") is { IsPurge: true, IsUndo: true, NeededNoCopy: true, Request: "4100.2-00" });
         var record = Modules.Packages.PackageRecords.Installations.Find(keys, "m").Value!;
         Assert.Equal((2, "7", "3"), (record.Current.StoreVersion, record.Options!["days"], record.RolledBackFrom));

@@ -178,9 +178,13 @@ internal sealed partial class PendingChanges(HostEnvironment env, FeatureRegistr
         }
 
         // If this change has a copy already, mgrp 0.9 may have replaced a part of the data since.
-        var isLeftover = change.IsUndo || copies.Record.Copies.Any(kept => kept.Change == change.Id);
+        var isSecondCopy = copies.Record.Copies.Any(kept => kept.Change == change.Id);
+
+        // mgrp 0.9 makes no copy when it resumes a change, or of an unfinished migration that began with a copy.
+        var version = StoreVersionRecord.Records.Find(env.Backend.Store, module).Value;
+        var isAdditional = isSecondCopy || change.NeededNoCopy || version is { MigratingFrom: not null, Copy: not null };
         var copy = await copies.UploadAsync(present, change.Package is null ? "before an import" : "before a rollback", cancellationToken);
-        return copy with { Change = change.Id, IsLeftover = isLeftover };
+        return copy with { Change = change.Id, IsLeftover = change.IsUndo || isSecondCopy, IsAdditional = isAdditional };
     }
 
     [LoggerMessage(EventId = 4049, Level = LogLevel.Warning, Message = "Module {Module}: {What}: {Reason}; retrying")]

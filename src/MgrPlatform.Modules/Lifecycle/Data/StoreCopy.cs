@@ -20,6 +20,10 @@ internal sealed record StoreCopy(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsLeftover { get; init; }
 
+    /// <summary>mgrp 0.9 would not have made it. See <see cref="StoreCopyRecord.InNumberOrder"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAdditional { get; init; }
+
     public bool HasSameData(StoreCopy other) => Sha256 == other.Sha256 && StoreVersion == other.StoreVersion;
 
     public string Describe() => string.Create(

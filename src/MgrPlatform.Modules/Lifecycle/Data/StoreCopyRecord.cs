@@ -25,6 +25,12 @@ internal sealed record StoreCopyRecord(int Format, StoreCopy[] Copies, int? Waiv
     /// <summary>An unreadable record counts as empty, so that the next migration still gets its copy.</summary>
     public static StoreCopyRecord Of(KeySnapshot store, string module) => Records.Find(store, module).Value ?? new(CurrentFormat, []);
 
+    /// <summary>
+    /// The copies as commands show and number them, from 1. Additional ones come last, because scripts for mgrp 0.9 rely on copy 1 being
+    /// the data from before a failed migration.
+    /// </summary>
+    public StoreCopy[] InNumberOrder() => [.. Copies.OrderBy(static copy => copy.IsAdditional)];
+
     /// <summary>The copies of this record whose data the later one lacks.</summary>
     public IEnumerable<StoreCopy> FindEvicted(StoreCopyRecord later) => Copies.Where(copy => !later.Copies.Any(copy.HasSameData));
 
@@ -34,6 +40,16 @@ internal sealed record StoreCopyRecord(int Format, StoreCopy[] Copies, int? Waiv
     /// <summary>Adds a copy in place of an equal one. If there are then too many, the one that is needed least is evicted.</summary>
     public StoreCopyRecord With(StoreCopy added)
     {
+        // An additional copy must not change the number of an equal one that mgrp 0.9 would have too.
+        if (added.IsAdditional && Array.Find(Copies, other => other.HasSameData(added) && !other.IsAdditional) is { } equal)
+        {
+            var merged = added with
+            {
+                Time = equal.Time, Reason = equal.Reason, IsLeftover = added.IsLeftover && equal.IsLeftover, IsAdditional = false,
+            };
+            return this with { Copies = [.. Copies.Select(other => other == equal ? merged : other)] };
+        }
+
         var others = Copies.Where(other => !other.HasSameData(added)).ToList();
         var isKnown = Copies.Any(other => other.HasSameData(added) && !other.IsLeftover);
 

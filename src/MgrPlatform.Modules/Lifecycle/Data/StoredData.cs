@@ -47,8 +47,8 @@ internal sealed class StoredData(KeySnapshot store, string module)
         .OrderBy(copy => (copy.IsLeftover || copy.MigratingFrom is not null) && copy != BeforeMigration)
         .FirstOrDefault();
 
-    /// <summary>Its number for <c>module export --copy</c>, from 1 for the newest; 0 if it is not kept.</summary>
-    public int NumberOf(StoreCopy? copy) => Array.IndexOf(Copies, copy) + 1;
+    /// <summary>Its number for <c>module export --copy</c>; 0 if it is not kept.</summary>
+    public int NumberOf(StoreCopy? copy) => Array.IndexOf(StoreCopyRecord.Of(store, module).InNumberOrder(), copy) + 1;
 
     /// <summary>This code would raise the version of the data, and no copy leads back.</summary>
     public bool IsCopyDue(Plugin plugin) => Version < StoreVersionRecord.VersionOf(plugin) && !IsMigrationUnfinished;
