@@ -109,6 +109,11 @@ def keeps_options_of_a_failed_package(case: Case) -> bool:
     return case.step.action == 'apply' and stays and case.old.result == '1' and case.new == with_options(case.old, case.step.values)
 
 
+def fails_with_the_migration_of_an_import(case: Case) -> bool:
+    is_unusable = case.new.is_enabled and case.new.migrating_from is not None and case.new.serving is None
+    return case.step.action == 'import' and is_unusable and case.old.result == 'OK' and case.new == replace(case.old, result='EINVAL')
+
+
 ACCEPTED = [
     Accepted(('0.9.0',), 'Below level 0.9, older code needs `--restore-data` or `--force` after a migration that has not finished.',
              '0.9.0 replaced the data without being asked, and kept no copy. 0.8.0 refused too.', refuses_undoing_a_migration),
@@ -120,6 +125,8 @@ ACCEPTED = [
              'Both releases stored the value, and failed after two minutes.', applies_an_overridden_option),
     Accepted(('0.9.0',), '`rollback` returns an overridden option to its earlier value in the section `mgr`.',
              '0.9.0 took the overriding value for that of the section.', restores_an_overridden_option),
+    Accepted(('0.9.0',), '`import` fails if the migration of the imported data fails.',
+             '0.9.0 exited with 0, although the module could not use the data.', fails_with_the_migration_of_an_import),
     Accepted(('0.8.0',), '`rollback` restores the options that `apply` set with the upgrade, unless they are changed.',
              'Since 0.9.0, `apply` changes code and options in one step.', rolls_back_applied_options),
     Accepted(('0.8.0',), "If `apply` fails and its package stays installed, the entry's options are set.",

@@ -8,8 +8,10 @@ from pathlib import Path
 from qualification import ROOT
 from releases.sequences import check, comparison, generator, results
 from releases.sequences.accepted import ACCEPTED
+from releases.sequences.steps import Outcome, Sequence, Step
 
-SEEDS = [8, 13, 28, 31, 63, 112]
+# Seed 6133 exports a copy after a failed migration, which none of the first 200 seeds does.
+SEEDS = [8, 13, 28, 31, 63, 112, 6133]
 SEQUENCES = [generator.generate(seed) for seed in SEEDS]
 
 
@@ -46,6 +48,16 @@ class SequenceTests(unittest.TestCase):
                 with self.subTest(seed=sequence.seed, change=change):
                     faulty = [*new[:last], replace(new[last], **change)]
                     self.assertIsNotNone(comparison.compare(sequence, '0.9.0', old, faulty).failure)
+
+    def test_an_import_may_fail_only_with_its_migration(self) -> None:
+        sequence = Sequence(1, '0.9.0', [Step('import')])
+        unmigrated = Outcome(is_enabled=True, store_version=2, migrating_from=1)
+
+        for old, change, is_accepted in ((unmigrated, {}, True), (unmigrated, {'data': {'a': '1'}}, False),
+                                         (replace(unmigrated, migrating_from=None), {}, False)):
+            with self.subTest(old=old, change=change):
+                new = replace(old, result='EINVAL', **change)
+                self.assertEqual(is_accepted, comparison.compare(sequence, '0.9.0', [old], [new]).failure is None)
 
     def test_the_compatibility_page_shows_exactly_the_accepted_differences(self) -> None:
         page = (ROOT / 'docs/reference/compatibility.md').read_text(encoding='utf-8')
