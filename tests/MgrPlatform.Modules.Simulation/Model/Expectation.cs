@@ -116,6 +116,13 @@ internal sealed record Expectation
 
     public bool IsAdditional(Data data) => AllCopies.Any(copy => copy.Data == data && copy.IsAdditional);
 
+    /// <summary>An additional copy does not evict copy 1, so it can exceed the limit until the next copy is made.</summary>
+    public int AllowedCopies(IEnumerable<Data> listed) => listed.Any(IsAdditional) ? MaxCopies + 1 : MaxCopies;
+
+    /// <summary>The state after the evictions that the operator has not seen yet: first redundant copies, and then the oldest.</summary>
+    public Expectation AfterEvictions() =>
+        WithCopies(AllCopies.Intersect(AllCopies.OrderBy(static copy => copy.IsRedundant).Take(MaxCopies)));
+
     public override string ToString() =>
         $"version {Installed?.Code.Version} after {Installed?.Previous?.Code.Version}, option '{Option}', data {Data}";
 

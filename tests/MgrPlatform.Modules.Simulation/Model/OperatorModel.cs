@@ -125,6 +125,7 @@ internal sealed class OperatorModel(World world, string module)
         bool MayFail(Expectation state) => HasActed(state)
             ? state.Installed?.Code.CanFail == true || state.Undone?.CanFail == true
             : state.Apply(attempt).All(static next => next.Installed?.Code.CanFail == true)
+                || !state.AfterEvictions().Apply(attempt).Any()
                 || (order is Order.Purge && world.Monitors.Enabled.Contains(module));
     }
 
@@ -160,11 +161,11 @@ internal sealed class OperatorModel(World world, string module)
         Require(HasVersions, "the installed version is not what the commands have left", detail);
         Require(state => state.Option == seen.Option, "the option is not what the commands have left", detail);
         Require(state => state.Data == seen.Data, "the data is not what the commands have left", detail);
-        Require(_ => seen.Copies.Count <= Expectation.MaxCopies, "too many copies are kept", detail);
+        Require(state => seen.Copies.Count <= state.AllowedCopies(seen.Copies), "too many copies are kept", detail);
         Require(_ => seen.Copies.Distinct().Count() == seen.Copies.Count, "the same data is kept twice", detail);
         Require(_ => seen.Copies.All(copy => _pastKeys.Contains(copy.Keys)), "a copy is not a state of the store", detail);
         Require(state => state.Copies is not null || seen.Copies.Count == 0 || !IsCalm, "a copy is kept without a cause", detail);
-        Require(state => seen.Copies.Count == Expectation.MaxCopies || !Missing(state).Any(), "replaced data is in no copy", detail);
+        Require(state => seen.Copies.Count >= Expectation.MaxCopies || !Missing(state).Any(), "replaced data is in no copy", detail);
         Require(state => Missing(state).Count() <= _namedEvictions, "a copy is gone, and the log names no eviction", detail);
         Require(EvictsRedundantCopiesFirst, "a needed copy is evicted before a redundant one", detail);
         Require(NumbersAdditionalCopiesLast, "a copy of an unfinished migration takes the number of another copy", detail);

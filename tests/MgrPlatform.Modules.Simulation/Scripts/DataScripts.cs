@@ -97,6 +97,7 @@ internal static class DataScripts
             await s.FailAsync(new Order.Upgrade(s.FailingMigration(storeVersion: 2)), Errno.Invalid);
             var seen = await s.SettleAsync(first);
             Expect(seen.Copies.Contains(newer), "the copy of the newer data", seen);
+            Expect(seen.Copies[0] is { Version: 1, MigratingFrom: null }, "the data from before the migration as copy 1", seen);
         }
     }
 

@@ -94,9 +94,11 @@ public sealed class ReplacedDataTests
             reply = (await host.SayAsync("module upgrade hello --watch-seconds 600", Second(host, Fails))).Status;
         }
 
-        Assert.Equal("city precious", await KeysAsync(host, " --copy 1"));
+        Assert.Equal("city", await KeysAsync(host, " --copy 1"));
+        Assert.Equal("city precious", await KeysAsync(host, " --copy 2"));
+        Assert.Equal("city moved", await KeysAsync(host, " --copy 4"));
         Assert.Matches("note: hello: a copy of its store was deleted .version 2, 2 key", reply);
-        Assert.Equal(5, host.Test.Backend.ClusterLog.Count(static entry => $"{entry}".Contains("was deleted", StringComparison.Ordinal)));
+        Assert.Equal(4, host.Test.Backend.ClusterLog.Count(static entry => $"{entry}".Contains("was deleted", StringComparison.Ordinal)));
     }
 
     [Fact]

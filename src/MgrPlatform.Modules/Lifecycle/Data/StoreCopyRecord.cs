@@ -57,6 +57,9 @@ internal sealed record StoreCopyRecord(int Format, StoreCopy[] Copies, int? Waiv
         var wayBack = others.Find(other => other.StoreVersion < added.StoreVersion && !other.WasRestored && !other.IsLeftover);
         var kept = others.OrderBy(static other => other.WasRestored).ThenBy(static other => other.IsLeftover)
             .ThenBy(other => other != wayBack).Take(MaxCopies - 1).ToHashSet();
+
+        // Scripts for mgrp 0.9 export copy 1 after a rollback, so it stays even if that exceeds the limit until the next copy.
+        kept.UnionWith(others.Where(other => added.IsAdditional && !other.IsAdditional).Take(1));
         return this with { Copies = [added with { IsLeftover = added.IsLeftover && !isKnown }, .. others.Where(kept.Contains)] };
     }
 }
