@@ -183,6 +183,8 @@ class Manager:
         self.set_option("target_max_misplaced_ratio", 1)
         # The health summary must not depend on how long a step has taken.
         self.set_option("mon_pg_stuck_threshold", 3600)
+        # With 2,000 OSDs, ceph-mgr 20.2 needs longer than the default of 20 s, and would report the remaining modules as failed.
+        self.set_option("mgr_module_load_expiration", 600_000)
         for module in _ENABLED:
             self.site.admin.send({"prefix": "mgr module enable", "module": module, "force": "--force"})
 

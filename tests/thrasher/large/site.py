@@ -124,6 +124,8 @@ class Site(DevCluster):
         # A busy machine must not cause a failover.
         self.admin.run("config set mon mon_mgr_beacon_grace 300")
         self.admin.run("config set global mds_beacon_grace 300")
+        # The health history must not depend on how long a manager takes for the commands that the monitor forwards.
+        self.admin.run("config set mon mon_op_complaint_time 600")
 
     def _hide_simulated_storage(self) -> None:
         """`volumes` and `rbd_support` read every file system and RBD pool, but simulated daemons serve no I/O."""
