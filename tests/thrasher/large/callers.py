@@ -3,6 +3,7 @@
 import json
 from itertools import cycle, islice
 
+from ..waiting import poll
 from . import inputs
 from .results import Reply, Wrong
 from .session import Session
@@ -32,6 +33,15 @@ def list_crashes(session: Session) -> Reply:
         raise Wrong(f"{len(missing)} crashes are not listed")
     require_large_reply(len(output))
     return Reply(output=output)
+
+
+def await_crash_count(session: Session) -> None:
+    """Under either manager, a module's health check reaches the monitor only with a later report and commit."""
+    def count() -> int:
+        return int(session.query("health")["checks"].get("RECENT_CRASH", {}).get("summary", {}).get("count", 0))
+
+    if not poll(lambda: count() == session.site.size.callers, timeout=30, interval=0.2):
+        raise Wrong(f"the health check counts {count()} crashes after 30 s")
 
 
 def require_large_reply(size: int) -> None:

@@ -31,6 +31,7 @@ _BY_DESIGN = [
              "The list is cut at 50 PGs. mgrp keeps the lowest IDs, and ceph-mgr the first of a hash table."),
     Accepted(_ANY, r"^(?:\.servicemap|\.service_map)?\.(?:epoch|modified) = (?:\d|0\.000000|TIME)$",
              "ceph-mgr commits the service map when it starts, and mgrp when a service changes."),
+    Accepted(_TELEMETRY, r"\.services\.mds = 1$", "The service map of ceph-mgr sometimes lists the real MDS for a short time."),
     Accepted(_ANY, r"\.features\.persistent\[(?:mgrp-format-\d+|unknown)\]", "ceph-mgr has no name for a feature of mgrp's monitor."),
     Accepted(_ANY, rf'^ceph_mgr_module_\w+\{{name="{_BUNDLED}"|\.available_modules\[{_BUNDLED}\]|^\.config\[mgr/{_BUNDLED}/',
              "Only mgrp has its bundled modules."),

@@ -37,6 +37,7 @@ def run_all(session: Session) -> None:
     step("all callers use the orchestrator", partial(callers.call_across_modules, session))
     step("all callers post a crash", partial(callers.post_crashes, session))
     step("list all crashes", partial(callers.list_crashes, session))
+    step("the health counts all crashes", partial(callers.await_crash_count, session))
     if "restful" in MODULES:
         servers.Restful(session).run_steps()
 
