@@ -12,8 +12,10 @@ _CRASH_BYTES = 56_000
 def orchestrator_data(osds: list[dict[str, Any]]) -> bytes:
     """Gives the mock orchestrator a daemon and a disk for each OSD. Without data, it would list this machine's processes."""
     by_host: dict[str, list[int]] = {}
+    real_osd = max(osd["id"] for osd in osds)
     for osd in osds:
-        by_host.setdefault(osd.get("hostname", "real-host"), []).append(osd["id"])
+        # The real OSD may not have booted yet, and only then has a host name.
+        by_host.setdefault("real-host" if osd["id"] == real_osd else osd["hostname"], []).append(osd["id"])
     daemons = [_daemon("osd", str(osd), host) for host, ids in by_host.items() for osd in ids]
     # With an address, the nfs module does not look the host up in DNS.
     daemons.append({**_daemon("nfs", "share.node-001", "node-001"), "ip": "127.0.0.1", "service_name": "nfs.share"})
