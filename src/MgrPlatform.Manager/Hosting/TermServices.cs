@@ -131,8 +131,8 @@ internal static class TermServices
         var sender = s.Get<ClusterCommands>();
         var sources = new BuiltInSources(options, s.Get<ClusterState>(), s.Get<DaemonStateIndex>(), s.Get<ServiceRegistry>(), server);
         var executor = new BuiltInCommandExecutor(
-            s.Get<TermStatistics>().Documents, sources.ContextFor, sources.ConnectionsOf, sender.SendOrdersAsync, sender.SendOwnAsync,
-            new MonitorOptionFetcher(s.Get<DaemonClient>()).FetchAsync)
+            s.Get<TermStatistics>().Documents, sources.ContextFor, sources.ConnectionsOf, sender.SendOrdersAsync,
+            sender.SendForClientAsync, new MonitorOptionFetcher(s.Get<DaemonClient>()).FetchAsync)
         {
             ScrubOrderSent = options.ScrubOrderSent,
         };

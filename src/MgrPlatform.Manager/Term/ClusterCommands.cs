@@ -25,7 +25,7 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
     {
         return target.Type switch
         {
-            "mon" when target.Id.Length == 0 => await AskMonitorsAsync(command, input, cancellationToken),
+            "mon" when target.Id.Length == 0 => await AskMonitorsAsync(command, input, Limit, cancellationToken),
             "mon" => await TellAsync((text, token) => daemons.TellMonitorAsync(target.Id, text, input, Limit, token)),
             "osd" when int.TryParse(target.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) =>
                 await TellAsync((text, token) => daemons.TellOsdAsync(osd, text, input, Limit, token)),
@@ -40,6 +40,10 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
     /// <summary>Sends one of the manager's own commands to the monitors.</summary>
     public Task<CommandResult> SendOwnAsync(string command, CancellationToken cancellationToken) =>
         SendToMonitorsAsync(JsonNode.Parse(command)!.AsObject(), default, monitors.Options.CommandLimitTime, cancellationToken);
+
+    /// <summary>Sends the change of a built-in command, and waits for its OSD map, so that the client's next command sees it.</summary>
+    public Task<CommandResult> SendForClientAsync(string command, CancellationToken cancellationToken) =>
+        AskMonitorsAsync(JsonNode.Parse(command)!.AsObject(), default, monitors.Options.CommandLimitTime, cancellationToken);
 
     /// <inheritdoc cref="TermFence.SendOrdersAsync"/>
     public Task<CommandResult> SendOrdersAsync(Action send, CancellationToken cancellationToken) =>
@@ -84,9 +88,10 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
         JsonObject command, ReadOnlyMemory<byte> input, TimeSpan timeout, CancellationToken cancellationToken) =>
         fence.SendAsync(Monitors, command, timeout, (text, token) => monitors.CommandAsync(text, input, timeout, token), cancellationToken);
 
-    private async Task<CommandResult> AskMonitorsAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
+    private async Task<CommandResult> AskMonitorsAsync(
+        JsonObject command, ReadOnlyMemory<byte> input, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var result = await SendToMonitorsAsync(command, input, Limit, cancellationToken);
+        var result = await SendToMonitorsAsync(command, input, timeout, cancellationToken);
         if (result.IsSuccess)
         {
             await WaitForOsdMapAsync(command, monitors, state, cancellationToken);
