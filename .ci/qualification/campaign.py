@@ -9,6 +9,8 @@ COMPARE_SECONDS = 1800
 OUTAGE_SECONDS = 600
 VERDICT_COMMANDS = 100
 MINUTES_PER_CEPH_RELEASE = 20
+LEAK_MINUTES = 60
+LEAK_FAILOVERS = 50
 
 
 def rows(context: Context) -> list[Row]:
@@ -46,6 +48,7 @@ def scripts(context: Context, unpack: Step) -> list[Step]:
         script('busy-cpu', 'monitors/patience.sh', 15, ['ceph16'], uses=Uses.MACHINE),
         script('kernel/v1', 'monitors/kernel.sh', 30, ['ceph16', 'kernel'], TOOLS / 'kernel'),
         script('kernel/secure', 'monitors/kernel.sh', 30, ['ceph16', 'kernel'], TOOLS / 'kernel', 'ms_mode=secure'),
+        script('leaks', 'manager/leaks.sh', 90, ['ceph16', 'dotnet', 'node'], LEAK_MINUTES, LEAK_FAILOVERS),
         script('workloads', 'monitors/life.sh', 120, ['ceph16', 'ceph18', 'ceph20', 'radosgw', 'dotnet', 'node'],
                MINUTES_PER_CEPH_RELEASE, CEPH18, CEPH20),
     ]

@@ -29,6 +29,9 @@ def names(caller: PurePath, code: str, script: PurePath) -> bool:
         return bool(re.search(pattern, code, re.MULTILINE))
     if script.parent.name == 'cases':
         return script.parent.parent == caller.parent and '/cases"' in code
+    # A test may add the folder to sys.path.
+    if f'assets/{script.parent.name}' in code and f'\nfrom {script.stem} import ' in code:
+        return True
     # A test may join the folder and the name.
     return f'"{script.name}"' in code or (f'assets/{script.parent.name}' in code and f'"{script.stem}"' in code)
 
