@@ -5,6 +5,7 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Manager;
 
 /// <summary>The smallest case of <c>tests/thrasher/large-cluster</c>. The gate runs a larger one, and compares with ceph-mgr.</summary>
+[Trait("matrix", "full")]
 public sealed class LargeClusterTests
 {
     [Fact]
