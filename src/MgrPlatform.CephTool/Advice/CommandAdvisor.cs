@@ -52,10 +52,12 @@ internal sealed class CommandAdvisor(CephArguments arguments, CommandTable table
             advice = await TryAsync(limit => AskManagerAsync(cluster, limit), cancellationToken) ?? unknown;
         }
 
+        // A starting manager comes before a sidecar, because the user would otherwise install a package in the wrong host.
         return advice.IsCertain
             ? advice
-            : await TryAsync(limit => FindInSidecarsAsync(cluster, limit), cancellationToken) ?? ForSubcommand()
-                ?? await TryAsync(limit => ForStartingManagerAsync(cluster, limit), cancellationToken) ?? ForCephMgr() ?? advice;
+            : await TryAsync(limit => ForStartingManagerAsync(cluster, limit), cancellationToken)
+                ?? await TryAsync(limit => FindInSidecarsAsync(cluster, limit), cancellationToken)
+                ?? ForSubcommand() ?? ForCephMgr() ?? advice;
     }
 
     public async Task<CommandAdvice> ForSocketAsync(ICommandEndpoint endpoint, CancellationToken cancellationToken)

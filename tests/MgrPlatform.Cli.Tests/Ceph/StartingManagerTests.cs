@@ -1,8 +1,11 @@
 using System.Text.Json.Nodes;
+using MgrPlatform.CephTool;
 using MgrPlatform.CephTool.Advice;
 using MgrPlatform.CephTool.Targets;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
+using MgrPlatform.Commands.AdminSocket;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Cli.Tests.Ceph;
 
@@ -19,6 +22,34 @@ public sealed class StartingManagerTests
         var advice = await advisor.ForClusterAsync(cluster, TestContext.Current.CancellationToken);
 
         Assert.StartsWith(expected, advice.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("MgrPlatform 0.9.0", "The mgrp manager mgr.x is active, but has not finished starting.")]
+    [InlineData("618f440892089921c3e944a991122ddc44e60516", "The cluster's manager does not have 'module ls', but a sidecar")]
+    public async Task A_sidecar_is_suggested_only_if_no_mgrp_manager_is_starting(string build, string expected)
+    {
+        var advisor = new CommandAdvisor(CephArguments.Parse(["module", "ls"]), CommandTable.Empty);
+        await using var cluster = new Monitors($"ceph version 16.2.15 ({build}) pacific (stable)");
+        var folder = Directory.CreateTempSubdirectory("mgrp-");
+        try
+        {
+            await using var sidecar = new AdminSocketServer(
+                new AdminSocketOptions { Path = Path.Combine(folder.FullName, "sidecar.asok") },
+                static () => CommandCatalog.ModuleHost.Table,
+                (_, _) => Task.FromResult(CommandResult.Success($$"""{"fsid": "{{cluster.Fsid}}"}""")),
+                NullLogger<AdminSocketServer>.Instance);
+            sidecar.Start();
+            using var pointer = DirectoryPointers.Sidecars.Raise(cluster.Fsid, folder.FullName);
+
+            var advice = await advisor.ForClusterAsync(cluster, TestContext.Current.CancellationToken);
+
+            Assert.StartsWith(expected, advice.Text, StringComparison.Ordinal);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
     }
 
     private sealed class Monitors(string version) : ICluster
