@@ -85,11 +85,29 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
         }
 
         var countBefore = actionLog.ObservedCount(module);
-        var result = await forward();
-        var count = (int)(actionLog.ObservedCount(module) - countBefore);
-        var recent = count > 0 ? actionLog.Of(module).Where(static action => action.Result == ModuleAction.Observed).TakeLast(count) : [];
-        var held = recent.Count(action => action.Trigger.Contains(trigger, StringComparison.Ordinal));
-        return held == 0 ? result : throw NotMade(module, $"{held} change(s) were recorded and not sent");
+        try
+        {
+            var result = await forward();
+            ThrowIfHeld();
+            return result;
+        }
+        catch (ModuleCallException error) when (error.Errno == -Errno.InputOutput)
+        {
+            // A handler that gets an error for a held change usually throws, and its caller would not learn the cause.
+            ThrowIfHeld();
+            throw;
+        }
+
+        void ThrowIfHeld()
+        {
+            var count = (int)(actionLog.ObservedCount(module) - countBefore);
+            var observed = count > 0 ? actionLog.Of(module).Where(static action => action.Result == ModuleAction.Observed) : [];
+            var held = observed.TakeLast(count).Count(action => action.Trigger.Contains(trigger, StringComparison.Ordinal));
+            if (held > 0)
+            {
+                throw NotMade(module, $"{held} change(s) were recorded and not sent");
+            }
+        }
     }
 
     public void RecordDenied(ModuleCalls caller, ActionText text, JsonElement parameters, string reason) =>

@@ -104,6 +104,23 @@ public sealed class RouteCallsTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("route 'DELETE /osds/{id}' by ops", Errno.PermissionDenied)]
+    [InlineData("serve", Errno.InputOutput)]
+    public async Task A_handler_that_throws_reports_observe_mode_if_its_own_change_was_held_back(string trigger, int errno)
+    {
+        _handler = call =>
+        {
+            _host.Get<ActionLog>().Add("flaps", trigger, "osd set", ModuleAction.Observed);
+            call.Fail(new ModuleCallException(-Errno.Invalid, "private", "a stack trace"));
+        };
+
+        var error = await RefusalAsync(() => CallAsync("DELETE", "/osds/1"));
+
+        Assert.Equal(-errno, error.Errno);
+        Assert.DoesNotContain("private", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(null, "a stack trace")]
     [InlineData("""{"status": 101}""", "from 200 to 599")]
     [InlineData("""{"headers": {"a": "b\r\nset-cookie: c"}}""", "the header 'a' is invalid")]
