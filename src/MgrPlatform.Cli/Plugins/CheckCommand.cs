@@ -126,6 +126,8 @@ internal static class CheckCommand
         var remark = ModuleLog.PrefixOf(plugin.Name, ModuleLog.HostSource);
         ConcurrentQueue<(LogLevel Level, string Text)> unknownMembers = new();
         var protocol = ModuleLog.PrefixOf(plugin.Name, ModuleLog.ProtocolSource);
+        string? stackTrace = null;
+        var serve = ModuleLog.PrefixOf(plugin.Name, ModuleLog.ServeSource);
         cluster.Managers.Echo = (level, _, line) =>
         {
             if (level >= LogLevel.Warning && line.StartsWith(remark, StringComparison.Ordinal))
@@ -135,6 +137,10 @@ internal static class CheckCommand
             else if (line.StartsWith(protocol, StringComparison.Ordinal))
             {
                 unknownMembers.Enqueue((level, line[protocol.Length..]));
+            }
+            else if (level >= LogLevel.Error && line.StartsWith(serve, StringComparison.Ordinal))
+            {
+                Volatile.Write(ref stackTrace, line[serve.Length..]);
             }
         };
         var watch = Stopwatch.StartNew();
@@ -161,6 +167,12 @@ internal static class CheckCommand
             if (plugin.Capabilities.Rados && watch.Elapsed >= plugin.Limits.StartTimeout)
             {
                 result = result with { Notes = result.Notes.Add(NoObjects) };
+            }
+
+            // The reason names only the exception, and the module's log ends with this cluster.
+            if (Volatile.Read(ref stackTrace) is { } trace)
+            {
+                await Console.Error.WriteLineAsync(trace.TrimEnd());
             }
 
             return (result, [result.Problem ?? status.RestartReason]);

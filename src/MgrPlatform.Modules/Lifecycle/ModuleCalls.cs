@@ -120,7 +120,7 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
         agent.CountFailure($"serve failed: {message}");
         if (OptionalText(error, "traceback") is { Length: > 0 } traceback)
         {
-            agent.Log.Write(LogLevel.Error, "serve", traceback);
+            agent.Log.Write(LogLevel.Error, ModuleLog.ServeSource, traceback);
             if (!IsStandbyRun)
             {
                 features.Crashed?.Invoke(agent.Name, "serve", agent.Secrets.Apply(traceback));

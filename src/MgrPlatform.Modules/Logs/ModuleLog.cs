@@ -29,6 +29,9 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
     /// <summary>The source of the stack trace of a failed load. The module's status has the error itself.</summary>
     public const string LoadSource = "host.load";
 
+    /// <summary>The source of the stack trace of a failed <c>serve</c>.</summary>
+    public const string ServeSource = "serve";
+
     /// <summary>The source of the lines about unknown members in the module's messages.</summary>
     public const string ProtocolSource = "host.protocol";
 

@@ -157,6 +157,7 @@ public sealed class CheckCommandTests
         Assert.Equal(1, run.ExitCode);
         Assert.Contains(
             "serve failed: AttributeError: 'Module' object has no attribute 'nonsense'", run.Error, StringComparison.Ordinal);
+        Assert.Matches(@"module\.py"", line \d+, in serve", run.Error);
     }
 
     [Fact]
