@@ -60,10 +60,11 @@ internal static class PackageLoadCheck
 
         if (!result.IsHostAtFault)
         {
+            var advice = problem.Contains("SyntaxError", StringComparison.Ordinal)
+                ? "If the syntax needs the managers' newer interpreter, pass --no-check."
+                : $"{Advice(plugin)}\nIf only the managers have what it needs, pass --no-check.";
             throw new CommandLineException(
-                $"the package of {plugin.Name} does not load, so it was not written: {problem}\n{Advice(plugin)}\n"
-                    + "If only the managers have what it needs, pass --no-check.",
-                ExitCode.Failure);
+                $"the package of {plugin.Name} does not load, so it was not written: {problem}\n{advice}", ExitCode.Failure);
         }
 
         await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: warning: the module cannot run on this machine: {problem}");

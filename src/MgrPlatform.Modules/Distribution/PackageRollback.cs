@@ -51,7 +51,10 @@ internal sealed class PackageRollback(
             catch (CommandException error) when (error.Errno == Errno.PermissionDenied && records.RequiresSignature)
             {
                 // A signature that no trusted key verifies is refused even if signatures are not required.
-                var remedy = changes.IsSigned(previous.Sha256) ? "" : ". To allow unsigned packages, run 'ceph module trust require off'";
+                var remedy = changes.IsSigned(previous.Sha256)
+                    ? ""
+                    : ", and install that file, because a rollback uses the stored one"
+                        + ". To allow unsigned packages, run 'ceph module trust require off'";
                 throw new CommandException(error.Errno, $"cannot roll back to {module} {previous.Version}: {error.Message}{remedy}");
             }
 

@@ -56,6 +56,19 @@ public sealed class PackCommandTests
     }
 
     [Fact]
+    public async Task A_syntax_error_gets_no_advice_about_libraries()
+    {
+        using var plugin = new PluginFolder("python");
+        plugin.Write("module.py", "def broken(:\n");
+
+        var refused = await plugin.PackAsync();
+
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("SyntaxError", refused.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("requirements.txt", refused.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Trait("matrix", "full")]
     public async Task A_module_that_reports_that_it_cannot_run_here_is_packed_with_a_warning()
     {
