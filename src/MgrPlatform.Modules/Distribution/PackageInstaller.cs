@@ -284,6 +284,7 @@ internal sealed class PackageInstaller(
         var isSame = old?.Current.Version == contents.Version; // The review refuses other code of the same version.
         var review = Review(order, contents, sha256, records);
         review.Enforce(order.Grants);
+        var signatureWarnings = isSame ? FindLostSignature(module, old!.Current, sha256) : [];
         var level = changes.FindLevel(module, old);
         var plugin = changes.PluginOf(module, sha256).Keeping(level);
         var loaded = await changes.TryAsync(plugin, order.Data, order.Options, client.Token);
@@ -340,12 +341,18 @@ internal sealed class PackageInstaller(
             Note = PackageOutcome.Lines(PackagePreview.DescribeLevel(level, plugin), isSame ? "" : data.Describe(order.Data)),
             Warnings =
             [
-                .. loaded.Declarations.LostCommands.Except(loaded.Errors), .. overrides,
+                .. loaded.Declarations.LostCommands.Except(loaded.Errors), .. overrides, .. signatureWarnings,
                 .. ForeignExtensions.FindWarnings(plugin, env.Options),
             ],
         };
         return (outcome, wanted);
     }
+
+    /// <summary>The summary reports no change in this case, but a rollback to the package may now be refused.</summary>
+    private string[] FindLostSignature(string module, StoredPackage installed, string sha256) =>
+        installed.Sha256 != sha256 && cache.Has(installed.Sha256, module) && changes.IsSigned(installed.Sha256) && !changes.IsSigned(sha256)
+            ? ["this unsigned file has replaced the signed one; install the signed file again to restore the signature"]
+            : [];
 
     /// <summary>For a version that is installed already, perhaps by this very command before a failover.</summary>
     private void RefuseOtherOptions(Plugin plugin, Dictionary<string, string?> changed)

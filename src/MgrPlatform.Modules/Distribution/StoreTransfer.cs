@@ -54,7 +54,7 @@ internal sealed class StoreTransfer(
     {
         RequireName(module);
         var data = file.IsEmpty
-            ? throw new CommandException(Errno.Invalid, "the input is missing or empty; pass the output of 'ceph module export' with -i FILE")
+            ? throw new CommandException(Errno.Invalid, "the input is empty; pass the output of 'ceph module export' with -i FILE")
             : StoreExport.Parse(file);
 
         // A cluster that was restored from a backup gives out the IDs of clients again.

@@ -84,6 +84,22 @@ public sealed class SourceAndTrustTests
     }
 
     [Fact]
+    public async Task An_unsigned_file_of_the_installed_version_warns_that_it_replaces_the_signed_one()
+    {
+        const string Warning = "this unsigned file has replaced the signed one";
+        await using var host = await PackageHost.StartAsync();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var path = TestPackage.Make(host.Test.Folder, "1.0.0");
+        var unsigned = File.ReadAllBytes(path);
+        PackageWriter.Sign(path, key);
+        await host.AskAsync("module install", unsigned);
+
+        Assert.DoesNotContain(Warning, await host.AskAsync("module install", File.ReadAllBytes(path)), StringComparison.Ordinal);
+        Assert.Contains(Warning, await host.AskAsync("module install", unsigned), StringComparison.Ordinal);
+        Assert.DoesNotContain(Warning, await host.AskAsync("module install", unsigned), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_module_that_may_send_every_command_may_not_install()
     {
         await using var host = await PackageHost.StartAsync(prepare: static plugins => TestModuleHost.WriteFile(plugins, "bold", "module.py", """
