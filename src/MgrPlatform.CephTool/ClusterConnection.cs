@@ -42,7 +42,8 @@ internal sealed class ClusterConnection : ICommandEndpoint
         if (directory.IsSidecar)
         {
             var stopped = $"the sidecar in {shown} is not running; "
-                + $"start it with 'mgrp sidecar --dir {ShellWords.Quote(shown)}' and the options that it had before";
+                + $"start it with 'mgrp sidecar --dir {ShellWords.Quote(shown)}' and the options that it had before. "
+                + "If you have just started it, it may be waiting for the monitors";
             return File.Exists(path) ? new ClusterConnection(path, stopped) : throw new CommandLineException(stopped, ExitCode.Failure);
         }
 

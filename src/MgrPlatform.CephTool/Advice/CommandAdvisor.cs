@@ -27,7 +27,7 @@ internal sealed class CommandAdvisor(CephArguments arguments, CommandTable table
     /// <summary>Whether a command that the monitors list has failed because the manager lacks it, or lacks the module to enable.</summary>
     public static bool MayExplain(CommandEntry entry, CommandResult reply) => entry.Prefix == Enable
         ? reply.Code == -Errno.NotFound
-        : reply.Code == -Errno.Invalid && reply.Status.StartsWith(CephPhrases.NoHandler(entry.Prefix), StringComparison.Ordinal);
+        : reply.Code == -Errno.Invalid && reply.Status.Contains(CephPhrases.NoHandler(entry.Prefix), StringComparison.Ordinal);
 
     public async Task<CommandAdvice> ForFailureAsync(ICluster cluster, CancellationToken cancellationToken)
     {

@@ -21,6 +21,14 @@ internal sealed record InstalledModule(ModuleAccess? Access, IReadOnlyList<(stri
             new() { ["prefix"] = "module info", ["module"] = module, ["format"] = "json" },
         ];
         var results = await ManagerQuery.SendAsync(connection, commands, Timeout, cancellationToken);
+
+        // A ceph-mgr that has just started puts a warning before this text.
+        if (results[0].Status.Contains(CephPhrases.NoHandler("module trust ls"), StringComparison.Ordinal))
+        {
+            throw new CommandLineException(
+                "the cluster's manager is not mgrp; pass the --dir of a sidecar, or --offline to show only the package", ExitCode.Failure);
+        }
+
         var keys = ReadKeys(Parse("module trust ls", results[0]));
         if (results[1].Code == -Errno.NotFound)
         {
