@@ -45,6 +45,10 @@ class Hosts(ABC):
     def run(self, prefix: str, data: bytes = b"", **arguments: Any) -> str:
         return commands.send(self._socket(), {"prefix": prefix, **arguments}, data).decode()
 
+    def upload(self, prefix: str, package: bytes, **arguments: Any) -> None:
+        """Sends a command with a package of any size."""
+        self.run(prefix, package, **arguments)
+
     def query(self, prefix: str, **arguments: Any) -> Any:
         return json.loads(self.run(prefix, format="json", **arguments))
 
@@ -86,6 +90,10 @@ class Managers(Hosts):
 
     def configure(self, prefix: str, **arguments: Any) -> None:
         self.cluster.admin.send({"prefix": prefix, **arguments})
+
+    def upload(self, prefix: str, package: bytes, **arguments: Any) -> None:
+        # A manager's admin socket takes only 1 MiB, which the precompiled `rest` exceeds.
+        self.cluster.admin.send({"prefix": prefix, "target": "mgr", **arguments}, package)
 
     def _command_line(self, name: str) -> list[str]:
         folder = self.cluster.folder / name

@@ -27,7 +27,7 @@ class Server:
         hosts.set_option(name, "server_port", self._port)
         if name in BUNDLED:
             hosts.set_option(name, "server_addr", "127.0.0.1")
-        until_accepted(lambda: hosts.run("module install", self._pack(self._folder), grant=True))
+        until_accepted(lambda: hosts.upload("module install", self._pack(self._folder), grant=True))
         self.url = until_accepted(self._find_url) + BUNDLED.get(name, "")
         self.headers = {"Authorization": f"Bearer me:{hosts.run('auth_key_create', key_name='me').strip()}"} if name == "rest" else {}
 
@@ -38,7 +38,7 @@ class Server:
         self.upgrade_to(self._folder)
 
     def upgrade_to(self, folder: Path) -> None:
-        self._hosts.run("module upgrade", self._pack(folder), module=self.name, watch_seconds=0, grant=True)
+        self._hosts.upload("module upgrade", self._pack(folder), module=self.name, watch_seconds=0, grant=True)
 
     def roll_back(self) -> None:
         self._hosts.run("module rollback", module=self.name, grant=True)
