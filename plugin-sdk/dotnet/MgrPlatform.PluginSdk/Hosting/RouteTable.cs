@@ -32,7 +32,7 @@ internal sealed class RouteTable
     /// <summary>Whether the attribute decides where the parameter gets its value.</summary>
     public bool Applies(ParameterInfo parameter, Type attribute) => _routes.Values
         .SelectMany(static route => route.Parameters)
-        .Any(bound => bound.Argument.Parameter == parameter && bound.Attribute?.GetType() == attribute);
+        .Any(bound => IsSame(bound.Argument.Parameter, parameter) && bound.Attribute?.GetType() == attribute);
 
     public JsonNode Declarations() => _declarations.DeepClone();
 
@@ -65,6 +65,10 @@ internal sealed class RouteTable
             }
         }
     }
+
+    /// <summary>Unloading any module clears the reflection caches, after which a parameter has a new object.</summary>
+    private static bool IsSame(ParameterInfo first, ParameterInfo second) =>
+        first.Member.HasSameMetadataDefinitionAs(second.Member) && first.Position == second.Position;
 
     private static int StatusOf(int errno) => -errno switch
     {
