@@ -100,6 +100,25 @@ public sealed class SourceAndTrustTests
     }
 
     [Fact]
+    public async Task A_refused_rollback_to_an_unsigned_package_advises_installing_the_signed_file()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0"));
+        await host.AskAsync("module upgrade hello", host.Package("2.0.0"));
+        await host.AskAsync("module trust require on");
+
+        await host.RefusesAsync("module rollback hello", null, "and install that file");
+    }
+
+    [Fact]
+    public async Task An_import_of_an_empty_file_reports_that_it_is_empty()
+    {
+        await using var host = await PackageHost.StartAsync();
+
+        await host.RefusesAsync("module import hello", [], "the input is empty");
+    }
+
+    [Fact]
     public async Task A_module_that_may_send_every_command_may_not_install()
     {
         await using var host = await PackageHost.StartAsync(prepare: static plugins => TestModuleHost.WriteFile(plugins, "bold", "module.py", """
