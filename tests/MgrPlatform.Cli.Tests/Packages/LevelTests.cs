@@ -87,6 +87,7 @@ public sealed class LevelTests : IDisposable
     }
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task Pack_only_warns_about_an_error_that_the_first_level_accepts()
     {
         _plugin.Write("module.py", Module + "    MODULE_OPTIONS = [Option('size', type='int', default='abc')]");
@@ -113,6 +114,7 @@ public sealed class LevelTests : IDisposable
     }
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task Check_does_not_propose_the_level_that_a_module_has()
     {
         _plugin.Write("plugin.json", $$"""
@@ -129,6 +131,7 @@ public sealed class LevelTests : IDisposable
     }
 
     [Fact]
+    [Trait("tier", "slow")]
     public async Task Check_names_what_a_higher_level_would_change_and_the_line_to_add()
     {
         _plugin.Write("statistics.py", "def mean(values): return 0");

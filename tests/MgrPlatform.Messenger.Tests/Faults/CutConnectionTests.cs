@@ -63,6 +63,7 @@ public sealed class CutConnectionTests
     }
 
     [Theory]
+    [Trait("tier", "slow")]
     [MemberData(nameof(Seeds))]
     public async Task A_lossless_session_delivers_exactly_once_under_random_cuts_delays_and_repeats(int seed)
     {

@@ -108,11 +108,12 @@ public sealed class BusyModuleTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Trait("tier", "slow")]
     [InlineData("python", true)]
     [InlineData("python", false)]
     [InlineData("node", true)]
     [InlineData("jint", true)]
-    [InlineData("dotnet", true, Traits = ["tier", "slow"])]
+    [InlineData("dotnet", true)]
     public async Task A_value_longer_than_a_line_passes_as_a_reply_an_argument_a_result_and_an_output(string runtime, bool isSandboxed)
     {
         var dump = string.Concat(Enumerable.Repeat("{\"pgid\":\"1.2a\",\"name\":\"Zürich 🙂\"}\n", 480_000));
@@ -129,10 +130,11 @@ public sealed class BusyModuleTests
     }
 
     [Theory]
+    [Trait("tier", "slow")]
     [InlineData("python", 10_000)]
     [InlineData("node", 10_000)]
     [InlineData("jint", 2500)]
-    [InlineData("dotnet", 10_000, Traits = ["tier", "slow"])]
+    [InlineData("dotnet", 10_000)]
     public async Task Thousands_of_commands_that_are_started_at_once_all_run_in_order(string runtime, int count)
     {
         await using var test = await StartAsync(runtime, isSandboxed: false);

@@ -12,6 +12,7 @@ public sealed class ProfileTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Trait("tier", "slow")]
     [InlineData("python", null, "planted.py:23", "hot_function (planted.py:")]
     [InlineData("dotnet", null, "Leaked[]", "Planted.HotFunction")]
     [InlineData("node", null, "leakingFunction (planted.mjs:13)", "hotFunction (planted.mjs:7)")]
