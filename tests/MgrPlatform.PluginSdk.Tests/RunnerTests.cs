@@ -17,7 +17,6 @@ public sealed class RunnerTests
         ["options"] = new JsonObject { ["interval"] = "7" },
         ["store"] = new JsonObject(),
         ["limits"] = limits ?? [],
-        ["rules"] = new JsonArray([.. LevelTable.Rules.Select(static rule => (JsonNode)rule.Name)]),
     };
 
     private static JsonObject Command(string prefix, JsonObject? arguments = null)

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -13,9 +12,6 @@ internal sealed class ManifestRules
     private const int FileTooLarge = 27;
 
     private readonly JsonElement _capabilities;
-    private readonly string? _level;
-    private readonly string? _requiredVersion;
-    private readonly string _assembly;
     private readonly bool _keepsPorts;
 
     private ManifestRules(JsonElement manifest, string path)
@@ -23,14 +19,6 @@ internal sealed class ManifestRules
         Name = Replies.Text(manifest, "name") ?? throw new InvalidDataException($"{path} has no \"name\"");
         _capabilities = Replies.Member(manifest, "capabilities") ?? default;
         _keepsPorts = Replies.Member(manifest, "keep_ports") is { ValueKind: JsonValueKind.True };
-        _level = Replies.Text(manifest, LevelChoice.Field);
-        if (Replies.Member(manifest, LevelChoice.Field) is not null && LevelChoice.FindProblem(_level) is { } problem)
-        {
-            throw new InvalidDataException($"{path}: {problem}");
-        }
-
-        _requiredVersion = Replies.Text(Replies.Member(manifest, "requires") ?? default, "mgrp");
-        _assembly = Path.GetFileNameWithoutExtension(Replies.Text(manifest, "entry") ?? Name);
         var limits = Replies.Member(manifest, "limits") ?? default;
         MetricSeries = Replies.Member(limits, "metric_series") switch
         {
@@ -61,14 +49,6 @@ internal sealed class ManifestRules
         {
             throw new InvalidDataException($"{path} is not valid JSON: {error.Message}", error);
         }
-    }
-
-    /// <param name="given">Null if the test has not turned on the manifest's checks. The module still has its level.</param>
-    public static IEnumerable<string> FindLevelRules(ManifestRules? given, Assembly module)
-    {
-        var manifest = given ?? FindOwn(module);
-        var level = LevelChoice.Of(manifest?._level, manifest?._requiredVersion, module.Location);
-        return LevelChoice.RulesOf(level.Name).Union(LevelChoice.RulesFor(level.Name, level.IsAssumed));
     }
 
     /// <exception cref="ModuleCallException">The manifest does not allow the call.</exception>
@@ -154,19 +134,6 @@ internal sealed class ManifestRules
         var own = $"{TestHostSetup.ManagerId}/";
         var named = key.StartsWith(own, StringComparison.Ordinal) ? key[own.Length..] : key;
         RequireEntry("store", named, $"write the key '{key}'", listed => named.StartsWith(listed, StringComparison.Ordinal));
-    }
-
-    private static ManifestRules? FindOwn(Assembly module)
-    {
-        try
-        {
-            var nearest = Load("plugin.json");
-            return nearest._assembly == module.GetName().Name ? nearest : null;
-        }
-        catch (Exception error) when (error is FileNotFoundException or InvalidDataException)
-        {
-            return null;
-        }
     }
 
     private static bool IsSingleTable(JsonElement page) =>

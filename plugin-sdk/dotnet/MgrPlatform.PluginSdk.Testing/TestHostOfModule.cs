@@ -338,7 +338,6 @@ public sealed class TestHost<TModule> : IAsyncDisposable
         ["store"] = new JsonObject(setup.Store.Select(static pair => KeyValuePair.Create(pair.Key, (JsonNode?)pair.Value))),
         ["limits"] = new JsonObject { ["metric_series"] = manifest?.MetricSeries },
         ["data_dir"] = directory,
-        ["rules"] = ProtocolJson.From(ManifestRules.FindLevelRules(manifest, typeof(TModule).Assembly)),
     };
 
     // A run may itself have moved the clock past the time.

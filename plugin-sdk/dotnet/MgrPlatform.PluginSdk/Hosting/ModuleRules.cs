@@ -11,9 +11,9 @@ internal sealed class ModuleRules
 
     public ModuleRules(JsonElement initialize)
     {
-        // A host that names no rules is mgrp 0.7, which had these three. A rule of a later level must be off without the list.
         HashSet<string> rules = Replies.Member(initialize, "rules") is null
-            ? [StrictChecks, "json_attributes", "validation_attributes"]
+            ? [StrictChecks, CheckedConventions, "json_attributes", "validation_attributes", "request_binding", "command_results",
+                "request_charset", "declared_results", "complete_stored_values"]
             : [.. Replies.Texts(initialize, "rules")];
         HasStrictChecks = rules.Contains(StrictChecks);
         Validates = rules.Contains("validation_attributes");
