@@ -8,20 +8,19 @@ from typing import Iterator, Optional, Union
 
 from api_model import SDK, Api, Declaration, one_line
 
-MODULES = ("mgr_module", "mgrp", "object_format", "mgr_util", "mgrp_cluster", "mgr_testing")
+MODULES = ("mgr_module", "mgrp", "object_format", "mgr_util", "mgrp_cluster")
 # The imports that belong to the API of a module without __all__.
 REEXPORTS = {
     "mgr_module": """API CLICheckNonemptyFileInput CLICommand CLICommandBase CLIReadCommand CLIRequiresDB CLIWriteCommand CRUSHMap
         CephReleases Command CommandResult HandleCommandResult HostError MgrDBNotReady MonCommandFailed NoClusterAccess NotifyType
         OSDMap OSDMapIncremental Option OptionLevel PG_STATES""".split(),
-    "mgr_testing": ["LoadedModule", "SnapshotError"],
 }
 # Members that only the SDK uses, although their names are public.
 INTERNAL = re.compile(r"""
     \w+\.(to_wire|from_wire|declaration)
     | Column\.cell
     | CLICommandBase\.(KNOWN_ARGS|func|args|arg_spec)
-    | (Placement\w+|Rule\w+|Preview\w+|FixReview|ShardMove|WhatIfResult|Request|LoadedModule)\.__init__
+    | (Placement\w+|Rule\w+|Preview\w+|FixReview|ShardMove|WhatIfResult|Request)\.__init__
 """, re.X)
 DOCUMENT_TYPES = "mgrp_runtime.document_types"
 # These types have no public module, so their section has a title instead of a module's name.

@@ -26,11 +26,11 @@ class PersistentVolumes(NamedTuple):
 
 
 def parse(text: Union[str, bytes, None]) -> PersistentVolumes:
-    """The input is bytes if it is not UTF-8. Windows PowerShell redirects output as UTF-16, which `json` recognizes."""
+    """Windows PowerShell redirects output as UTF-16 or with a byte order mark, which `json` recognizes only in bytes."""
     if not text or not text.strip():
         raise ErrorResponse(f"the input is empty; {_HOW}", -errno.EINVAL)
     try:
-        document = json.loads(text.lstrip("\ufeff") if isinstance(text, str) else text)
+        document = json.loads(text.encode() if isinstance(text, str) else text)
     except (ValueError, RecursionError) as error:
         raise ErrorResponse(f"the input is not JSON ({error}); {_HOW}", -errno.EINVAL) from None
     items = document.get("items") if isinstance(document, dict) else None

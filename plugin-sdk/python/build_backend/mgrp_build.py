@@ -20,13 +20,11 @@ PUBLIC_MODULES = ('ceph_*.py', 'mgr_*.py', 'mgrp.py', 'mgrp_cluster.py', 'object
 
 def lay_out(project: Path) -> None:
     source = project / 'src'
-    without_bytecode = shutil.ignore_patterns('__pycache__')
-    shutil.copytree(SDK / 'mgrp_runtime', source / 'mgrp_runtime', ignore=without_bytecode)
+    shutil.copytree(SDK / 'mgrp_runtime', source / 'mgrp_runtime', ignore=shutil.ignore_patterns('__pycache__'))
     for pattern in PUBLIC_MODULES:
         for module in SDK.glob(pattern):
             (source / module.stem).mkdir()
             shutil.copyfile(module, source / module.stem / '__init__.py')
-    shutil.copytree(SDK / 'standins', source / 'mgr_testing' / 'standins', ignore=without_bytecode)
     for package in source.iterdir():
         (package / 'py.typed').touch()
 

@@ -72,7 +72,6 @@ class Host:
         self.ceph_version: str = init.get("ceph_version") or ""
         self.release: str = init.get("release") or ""
         self.data_dir: str = init.get("data_dir") or ""
-        self.rules: "Sequence[str]" = init.get("rules") or ()
         self.options = Options(stored_texts(init, "options"), self.mgr_id)
         self.store = LocalCopy(init.get("store") or {})
         self.is_ceph_module: bool = init.get("documents") == "private"

@@ -53,7 +53,7 @@ def _read_sources(folder: str) -> str:
     for name in [name for name in sorted(os.listdir(folder)) if name.endswith(".py")][:_MOST_FILES]:
         path = os.path.join(folder, name)
         if os.path.isfile(path) and os.access(path, os.R_OK):
-            with open(path, encoding="utf-8", errors="replace") as file:
+            with open(path, encoding="utf-8-sig", errors="replace") as file:
                 sources.append(file.read())
     return "\n".join(sources)
 

@@ -10,7 +10,7 @@ import sys
 from .databases import MARK
 from .errors import HostError, ProtocolFailure, describe, extension_hint
 from .import_paths import ceph_directory, find_ceph_imports, keep_forking, read_pth_files
-from .own_files import LIBRARIES_FIRST, OwnFiles
+from .own_files import OwnFiles
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
 
 
 _DATABASE = MARK.encode()
-SDK_MGR_MODULE = "sdk_mgr_module"
 
 
 class _SourceLoader(importlib.machinery.SourceFileLoader):
@@ -64,7 +63,6 @@ class Plugin:
         self.name = name
         self.path = os.path.abspath(path)
         self._ceph_imports: "List[str]" = []  # Those that have selected Ceph's mgr_module.
-        self._ceph_utilities: "List[str]" = []  # The same, if they would not select it at a later level.
         self._is_imported = False
         init = os.path.join(self.path, "__init__.py")
         self.is_package = os.path.exists(init) and entry in (None, "__init__.py", "module.py")
@@ -76,13 +74,12 @@ class Plugin:
             raise ProtocolFailure("there is no %s in %s; a Python plugin has a module.py (or `entry` in plugin.json)"
                                   % (self._main, self.path), errno=-2)
 
-    def put_on_path(self, sdk: str, rules: "List[str]") -> None:
-        """A package's parent folder comes first, as in ceph-mgr. The SDK comes after the libraries."""
+    def put_on_path(self, sdk: str, for_ceph_mgr: bool) -> None:
+        """A package's parent folder comes first, as in ceph-mgr. The SDK and the plugin's own folder come after the libraries."""
         front = [os.path.dirname(self.path)] if self.is_package else []
-        back = [sdk, os.path.join(sdk, "standins")]
-        self.own_files = OwnFiles(self.path, self.name, LIBRARIES_FIRST in rules)
+        back = [sdk, os.path.join(sdk, "standins"), self.path]
+        self.own_files = OwnFiles(self.path, self.name)
         self.own_files.install(front)
-        (back if LIBRARIES_FIRST in rules else front).append(self.path)
 
         def arrange() -> None:
             sys.path[:] = front + [p for p in sys.path if p not in front and p not in back] + back
@@ -93,11 +90,11 @@ class Plugin:
             arrange()  # a .pth file may import from there
             front += read_pth_files(libraries)
         arrange()
-        ceph = ceph_directory() if "MGRP_MODULE" in os.environ else None  # a test keeps the mgr_module that it has
+        ceph = ceph_directory()
         if ceph is not None and ceph != os.path.dirname(self.path):
             self._ceph_imports, utilities = find_ceph_imports(self.path, ceph)
-            if not self._ceph_imports and SDK_MGR_MODULE not in rules:
-                self._ceph_imports = self._ceph_utilities = utilities
+            if not self._ceph_imports and for_ceph_mgr:
+                self._ceph_imports = utilities
             if self._ceph_imports:  # they need Ceph's own mgr_module
                 back.insert(0, ceph)
                 arrange()
@@ -106,11 +103,6 @@ class Plugin:
         sys.path_hooks.insert(0, self._finder)
         for folder in [*front, self.path]:
             sys.path_importer_cache.pop(folder, None)
-
-    def level_uses(self) -> "Dict[str, List[str]]":
-        """The imports that would mean something else at a later level, by rule."""
-        uses = self.own_files.level_uses()
-        return {**uses, SDK_MGR_MODULE: self._ceph_utilities} if self._ceph_utilities else uses
 
     def _finder(self, path: str) -> "Any":
         if path != self.path and not path.startswith(self.path + os.sep):
@@ -212,7 +204,6 @@ class Plugin:
             message = "%s: %s" % (type(e).__name__, e.msg)
         elif self._ceph_imports and not self._is_imported:
             message += "; '%s' makes this module use Ceph's mgr_module instead of the SDK's" % self._ceph_imports[0]
-            message += ', which "level": "0.9" in plugin.json avoids' if self._ceph_utilities else ""
         return ProtocolFailure(message, **data)
 
     def _where(self, e: BaseException) -> "Optional[Tuple[str, int]]":

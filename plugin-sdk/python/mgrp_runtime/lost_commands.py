@@ -10,8 +10,6 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Iterator
 
-RULE = "lost_commands"
-
 _MAX_MESSAGES = 20
 _DECORATORS = {"CLICommand", "CLIReadCommand", "CLIWriteCommand"}
 _SDK = os.path.dirname(__file__) + os.sep

@@ -1,7 +1,7 @@
 """OSDMap, its incrementals and the CRUSH map as objects, over the documents `osd_map` and `osd_map_crush`.
 
 What is data is here. Where placement groups lie is reckoned by the host, with the cluster's map of that epoch and with what the module has
-applied to its own. A test's host has none: there a question for placements fails, and an optimizer proposes nothing.
+applied to its own. If the host has no OSD map, a request for placements fails, and an optimizer proposes nothing.
 """
 
 from __future__ import annotations
@@ -22,10 +22,6 @@ if TYPE_CHECKING:
 
 _FIXED = 65536.0  # weights of the crush map are 16.16 fixed point
 _BEFORE_PRIMARIES = ("pacific", "quincy")
-
-
-def _is_missing(error: HostError) -> bool:
-    return error.errno in (errno.EOPNOTSUPP, errno.ENOSYS)
 
 
 _told: "set[str]" = set()
@@ -188,7 +184,7 @@ class BasePyOSDMap:
         try:
             plan = current().upmaps(pools or known, max_deviation, max_iterations, self._draft.joined(inc._draft).params())
         except HostError as e:
-            if not _is_missing(e):
+            if e.errno != errno.EOPNOTSUPP:
                 raise
             return _proposes_nothing("calc_pg_upmaps", str(e))
         inc._draft.upmap_items.update({group: [(pair[0], pair[1]) for pair in pairs] for group, pairs in plan["upmap_items"].items()})

@@ -52,7 +52,7 @@ class MetricStore:
             raise ValueError("two different metrics have the name '%s'" % name)
 
     def declare_members(self, cls: type) -> None:
-        """For metrics that were constructed before this run, in a file that an earlier test has imported."""
+        """For metrics that were constructed before this run, in a library that another module of a shared process has imported."""
         for base in cls.__mro__:
             for member in vars(base).values():
                 if isinstance(member, Declared):
@@ -89,13 +89,6 @@ class MetricStore:
                 self._changed.pop(key, None)
                 self._removed[key] = None
         self._wake()
-
-    def read(self, name: str, labels: dict[str, Any]) -> dict[str, Any] | None:
-        """A copy of one series, for tests."""
-        names = self._declaration(name)["labels"]
-        with self._lock:
-            series = self._series.get((name, label_values(name, names, labels)))
-            return None if series is None else _copy(series)
 
     def _declaration(self, name: str) -> dict[str, Any]:
         if name not in self._declared:

@@ -77,7 +77,7 @@ class PgMappings:
         except HostError as error:
             if error.errno == errno.ENOENT:
                 return None
-            if error.errno in (errno.EOPNOTSUPP, errno.ENOSYS):
+            if error.errno == errno.EOPNOTSUPP:
                 raise NotImplementedError("PG mappings are not available: %s" % error) from None
             raise
 

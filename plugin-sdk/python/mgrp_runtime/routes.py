@@ -169,7 +169,7 @@ def _is_command_result(result: Any) -> bool:
 
 
 def _to_response(result: Any) -> Response:
-    if _is_command_result(result) and "command_results" in current().rules:
+    if _is_command_result(result):
         reply = to_reply(result)
         if "failure" in reply:
             raise TypeError(reply["failure"] + " To send three values as JSON, a route must return a list.")
@@ -192,7 +192,7 @@ def _takes_request(method: Callable[..., Any]) -> bool:
         return False
     # The annotation can be a string, so only its text is compared.
     is_argument = first.annotation not in (first.empty, object) and not re.search(r"\b(Request|Any)\b", str(first.annotation))
-    if not is_argument or "command_results" not in current().rules:
+    if not is_argument:
         return True
     if first.default is first.empty:
         raise TypeError("a route can pass only a Request, and not the argument '%s'; call %s from another method that takes the Request"
@@ -209,7 +209,7 @@ class _Route(Handler):
         except _InvalidBody as error:
             result = Response(status=400, json={"error": str(error)})
         except Exception as error:
-            if "command_results" not in current().rules or (refusal := deliberate_error(error)) is None:
+            if (refusal := deliberate_error(error)) is None:
                 raise
             result = _error_response(*refusal)
         return _to_response(result).to_wire()

@@ -17,7 +17,6 @@ from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure, describe
 from .handlers import Handlers
 from .loader import Plugin, trimmed_traceback
-from .own_files import LIBRARIES_FIRST
 from .profile_requests import ProfileRequests
 from .replies import deliberate_error, failed_reply, refused_reply, to_reply
 from .schedule_runs import ScheduleRuns
@@ -234,7 +233,7 @@ class Runner:
         location = name, params["path"], params.get("entry")
         plugin: Plugin = scope.current().private_plugin(*location) or Plugin(*location)
         self._profiles.folder = plugin.path
-        plugin.put_on_path(self._sdk_path, params.get("rules", [LIBRARIES_FIRST]))  # mgrp 0.7 names no rules
+        plugin.put_on_path(self._sdk_path, bool(params.get("for_ceph_mgr")))
         lost = scope.current().lost_commands = lost_commands.LostCommands(plugin.path)
         try:
             is_telemetry = self._host.is_ceph_module and name == "telemetry"
@@ -274,11 +273,8 @@ class Runner:
         self._handlers = declared.handlers
         wire = declared.wire(can_run, reason, self._host.metrics.complete())
         scope.current().lost_commands = None
-        uses = plugin.level_uses()
         if messages := lost.find(cls, self._module, wire["commands"]):
-            uses[lost_commands.RULE] = messages
-        if uses:
-            wire["level_uses"] = uses
+            wire["lost_commands"] = messages
         return dict(wire, runs_anyway=True) if forced and self._module is not None else wire
 
     def _on_migrate_store(self, number: int, params: "Any") -> None:

@@ -20,7 +20,7 @@ from .breakpoints import refuse_breakpoint
 from .import_paths import pth_directories
 from .loader import Plugin
 from .logs import HostLogHandler
-from .own_files import LIBRARIES_FIRST, OwnFiles
+from .own_files import OwnFiles
 from .runner import Runner
 from .stacks import threads_in_package
 
@@ -38,12 +38,12 @@ _documents: dict[Any, Any] = {}
 class _PrivatePlugin(Plugin):
     """Imported below its tenant's name, and on nobody's path: two plugins may each have a `table.py`."""
 
-    def put_on_path(self, sdk: str, rules: list[str]) -> None:
+    def put_on_path(self, sdk: str, for_ceph_mgr: bool) -> None:
         self.folders = [folder for folder in (self.path, os.path.join(self.path, "site-packages")) if os.path.isdir(folder)]
         self.folders += [path for libraries in self.folders[1:] for path in pth_directories(libraries)]
         self.names = {file.partition(".")[0] for folder in self.folders for file in os.listdir(folder)
                       if file.endswith((".py", ".so")) or os.path.isdir(os.path.join(folder, file))}
-        self.own_files = OwnFiles(self.path, self.name, LIBRARIES_FIRST in rules)
+        self.own_files = OwnFiles(self.path, self.name)
         sys.path_hooks.insert(0, self._finder)
         importlib.invalidate_caches()
 

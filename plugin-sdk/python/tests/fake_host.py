@@ -14,9 +14,8 @@ SDK = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 if SDK not in sys.path:
     sys.path.append(SDK)
 
-from mgr_testing import FakeCluster  # noqa: E402
+from fake_cluster import FakeCluster  # noqa: E402
 from mgrp_runtime.errors import HostError  # noqa: E402
-from mgrp_runtime.testing.levels import RULES  # noqa: E402
 
 LIMIT = 60.0
 
@@ -84,7 +83,6 @@ class RunnerProcess:
     def initialize(self, **changes):
         params = self.cluster.identity(self.name, self.path)
         params["data_dir"] = self.folder
-        params["rules"] = list(RULES.values())[-1]
         params.update(changes)
         return self.call("initialize", params)
 

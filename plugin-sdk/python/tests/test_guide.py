@@ -2,15 +2,16 @@
 
 import re
 import sys
-import tempfile
 import textwrap
 import unittest
 from pathlib import Path
 
 SDK = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(SDK))
+sys.path.insert(0, str(SDK / "tests"))
 
-from mgr_testing import FakeCluster, LoadedModule  # noqa: E402
+from fake_host import FakeCluster, Plugins  # noqa: E402
+from loaded_module import LoadedModule  # noqa: E402
+from mgrp_runtime import handover  # noqa: E402
 
 CLASS_HEADER = """import json
 from mgr_module import CLIReadCommand, MgrModule, Option
@@ -37,13 +38,10 @@ def in_command(statements: str) -> str:
 class Guide(unittest.TestCase):
 
     def load(self, source: str) -> LoadedModule:
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        Path(folder.name, "module.py").write_text(source, encoding="utf-8")
         documents = {"osd_map": {"osds": [{"osd": 1, "up": 1}], "pools": [{"pool_name": "rbd", "quota_max_bytes": 0}]},
                      "df": {"pools": [{"name": "rbd", "stats": {"stored": 7}}]}}
         self.cluster = FakeCluster(documents=documents, commands={"osd unset": (0, "", "")})
-        return self.cluster.load(folder.name, "guide")
+        return LoadedModule(self, self.cluster, Plugins(self).write("guide", source))
 
     def test_command(self) -> None:
         self.assertEqual("Hello, Ada", self.load(example("commands.md", "class Module")).command("greet", person="Ada").stdout)
@@ -69,7 +67,7 @@ class Guide(unittest.TestCase):
         self.assertLess(len(source.splitlines()), 40)
 
     def test_findings(self) -> None:
-        self.assertIn("set-quota rbd max_bytes 1T", self.load(example("findings.md")).command("quotas").stdout)
+        self.assertIn("set-quota rbd max_bytes 1T", self.load(example("findings.md")).reply("quotas")["findings"]["items"][0]["fix"])
 
     def test_option(self) -> None:
         self.assertEqual(30, self.load(in_class(example("options.md"))).module.get_module_option("interval"))
@@ -77,7 +75,7 @@ class Guide(unittest.TestCase):
     def test_schedules(self) -> None:
         module = self.load(example("schedules.md"))
         with self.assertLogs(module.module.log) as logs:
-            self.cluster.advance("5m")
+            module.run_schedule("check")
             module.run_schedule("report")
         self.assertEqual(["1 pools", "report for the time since None"], [record.getMessage() for record in logs.records])
 
@@ -99,18 +97,17 @@ class Guide(unittest.TestCase):
     def test_metric(self) -> None:
         module = self.load(example("metrics.md"))
         module.module.serve()
-        self.assertEqual(1, module.metric("reports_total", osd=3))
+        self.assertEqual(1, module.metric("reports_total", "3"))
 
     def test_route_that_reads_a_document(self) -> None:
         module = self.load(example("routes.md"))
-        self.assertEqual({"up": True}, module.route("GET", "/osds/1").json())
-        self.assertEqual(404, module.route("GET", "/osds/2").status)
+        self.assertEqual({"up": True}, module.route("GET", "/osds/{id}", params={"id": "1"}).json())
+        self.assertEqual(404, module.route("GET", "/osds/{id}", params={"id": "2"}).status)
 
     def test_shutdown_sends_its_command_only_when_disabled(self) -> None:
         for reason, expected in (("reload", []), ("disable", ["osd unset"])):
             module = self.load(in_class(example("lifecycle.md")))
-            module.start()
-            module.stop(reason)
+            handover.shut_down(module.module, reason)
             self.assertEqual(expected, [sent["cmd"]["prefix"] for sent in self.cluster.sent])
 
 

@@ -10,7 +10,6 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from fake_host import CallFailed, Plugins, RunnerProcess  # noqa: E402
 from mgrp_runtime.import_hints import explain_missing  # noqa: E402
 from mgrp_runtime.import_paths import pth_directories  # noqa: E402
-from mgrp_runtime.testing.manifest import level_rules  # noqa: E402
 
 MODULE = """
 from mgr_module import CLIReadCommand, MgrModule
@@ -55,14 +54,12 @@ class Module(MgrModule):
 
 
 class Libraries(unittest.TestCase):
-    rules = ["libraries_first"]
-
     def setUp(self):
         self.plugins = Plugins(self)
 
-    def show(self, imports, expression, **environment):
+    def show(self, imports, expression, for_ceph_mgr=False, **environment):
         with RunnerProcess(self.plugins.write("sample", MODULE % (imports, expression)), environment=environment) as runner:
-            self.declared = runner.initialize(rules=self.rules)
+            runner.initialize(for_ceph_mgr=for_ceph_mgr)
             reply = runner.command("show")
             return reply["stdout"] or reply["stderr"]
 
@@ -104,28 +101,28 @@ class Libraries(unittest.TestCase):
         self.plugins.write("ceph/mgr/conductor", {"__init__.py": "from mgr_module import OWNER", "module.py": ""})
         self.assertEqual("ceph", self.show("import conductor", "conductor.OWNER", MGRP_CEPH_MODULES=ceph))
         self.plugins.write("ceph/mgr", {"mgr_util.py": "from mgr_module import OWNER as verify_tls"})
-        self.assertEqual("ceph", self.show("from mgr_util import (\n    verify_tls)", "verify_tls", MGRP_CEPH_MODULES=ceph))
+        self.assertEqual("ceph", self.show("from mgr_util import (\n    verify_tls)", "verify_tls", for_ceph_mgr=True,
+                                           MGRP_CEPH_MODULES=ceph))
         self.assertEqual("False", self.show("import mgr_module\nfrom mgr_util import bold as strong  # fine",
-                                            "hasattr(mgr_module, 'OWNER')", MGRP_CEPH_MODULES=ceph))
+                                            "hasattr(mgr_module, 'OWNER')", for_ceph_mgr=True, MGRP_CEPH_MODULES=ceph))
 
     def write_ceph(self):
         """Like Ceph 20.2, its mgr_module has no CLIReadCommand."""
         return self.plugins.write("ceph/mgr", {"mgr_module.py": WITHOUT_SHARED_REGISTRY, "mgr_util.py": "class CephfsClient: pass"})
 
     def test_a_name_of_cephs_mgr_util_leaves_the_module_with_the_sdks_mgr_module(self):
-        self.rules = ["sdk_mgr_module"]
         imports = "import mgr_module, mgr_util, pickle\nfrom mgr_util import CephfsClient, bold"
         facts = "[hasattr(mgr_module, 'API'), hasattr(mgr_util, 'typo'), type(pickle.loads(pickle.dumps(CephfsClient()))) is CephfsClient]"
         self.assertEqual("[True, False, True]", self.show(imports, facts, MGRP_CEPH_MODULES=self.write_ceph()))
 
-    def test_an_older_level_gets_cephs_mgr_module_with_the_decorators_that_it_lacks(self):
+    def test_a_module_for_ceph_mgr_gets_cephs_mgr_module_with_the_decorators_that_it_lacks(self):
         imports = "import mgr_module\nfrom mgr_util import CephfsClient"
-        self.assertEqual("False", self.show(imports, "hasattr(mgr_module, 'API')", MGRP_CEPH_MODULES=self.write_ceph()))
-        self.assertEqual(["from mgr_util import CephfsClient"], self.declared["level_uses"]["sdk_mgr_module"])
+        self.assertEqual("False", self.show(imports, "hasattr(mgr_module, 'API')", for_ceph_mgr=True, MGRP_CEPH_MODULES=self.write_ceph()))
 
     def test_a_failed_import_names_the_import_that_has_selected_cephs_mgr_module(self):
         with self.assertRaisesRegex(CallFailed, "'from mgr_util import CephfsClient' makes this module use Ceph's mgr_module"):
-            self.show("from mgr_util import CephfsClient\nfrom mgr_module import API", "0", MGRP_CEPH_MODULES=self.write_ceph())
+            self.show("from mgr_util import CephfsClient\nfrom mgr_module import API", "0", for_ceph_mgr=True,
+                      MGRP_CEPH_MODULES=self.write_ceph())
 
     def test_every_exposed_method_can_be_a_command_as_in_cephs_cli_api(self):
         with RunnerProcess(self.plugins.write("sample", REFLECTS)) as runner:
@@ -167,27 +164,15 @@ class Libraries(unittest.TestCase):
         self.assertIn("pip install -t site-packages -r requirements.txt", explain_missing("second", folder))
         self.assertIn("python3-ceph-common", explain_missing("ceph", folder))
 
-    def test_the_level_decides_an_import_that_can_mean_both(self):
+    def test_an_import_that_can_mean_both_means_the_library(self):
         self.plugins.write("sample", {"statistics.py": "def mean(values): return 'own'"})
         imports = "import statistics as stats\nfrom .statistics import mean"
-        self.assertEqual("2", self.show(imports, "stats.mean([2])"))
-        self.assertNotIn("level_uses", self.declared)
-        self.rules = []
-        self.assertEqual("own", self.show(imports, "stats.mean([2])"))
-        self.assertEqual({"libraries_first": ["import statistics"]}, self.declared["level_uses"])
-        self.assertEqual("own", self.show("import importlib", "importlib.import_module('statistics').mean([2])"))
+        for for_ceph_mgr in (False, True):
+            self.assertEqual("2", self.show(imports, "stats.mean([2])", for_ceph_mgr))
 
-    def test_the_first_level_has_the_folder_first_and_still_finds_libraries(self):
-        self.rules = []
-        self.plugins.write("sample", {"calendar.py": "TEXT = 'own'"})
-        self.assertEqual("True", self.show("import os, sys", "sys.path[0] == os.path.dirname(__file__)"))
-        self.assertEqual("ownTrue", self.show("import calendar\nfrom .calendar import TEXT", "TEXT + str(calendar.isleap(2024))"))
-        self.assertNotIn("level_uses", self.declared)
-        self.test_an_own_file_does_not_hide_a_library()
-
-    def test_the_test_host_takes_the_level_from_the_manifest(self):
-        for manifest, expected in [('{}', False), ('{"level": "0.7"}', True), ('{"requires": {"mgrp": "<2, >= 0.7"}}', True),
-                                   ('{"requires": {"mgrp": ">=0.3 < 0.9"}}', False), ('{"requires": {"mgrp": ">=0.10"}}', True),
-                                   ('{"requires": {"mgrp": ">=0.1 < 0.10"}}', False)]:
-            folder = self.plugins.write("sample", {"plugin.json": manifest})
-            self.assertEqual(expected, "libraries_first" in level_rules(folder), manifest)
+    def test_an_import_is_found_directly_after_a_byte_order_mark(self):
+        self.plugins.write("sample", {"statistics.py": "TEXT = 'own'", "first.py": "\ufeffimport statistics"})
+        self.assertEqual("own", self.show("from . import first", "first.statistics.TEXT"))
+        self.plugins.write("sample", {"second.py": "\ufefffrom mgr_util import CephfsClient"})
+        self.assertEqual("False", self.show("import mgr_module", "hasattr(mgr_module, 'API')", for_ceph_mgr=True,
+                                            MGRP_CEPH_MODULES=self.write_ceph()))

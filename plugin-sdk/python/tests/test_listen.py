@@ -1,20 +1,22 @@
-"""`mgrp.listen` in the test host. The manager's tests cover sockets that are passed."""
+"""`mgrp.listen`. The manager's tests cover sockets that are passed."""
 
 import errno
 import os
 import socket
 import sys
+from unittest import mock
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
 import test_features  # noqa: E402
 from mgrp import listen  # noqa: E402
+from mgrp_runtime.errors import HostError  # noqa: E402
 from mgrp_runtime.kept_sockets import KeptSockets  # noqa: E402
 
 
 class Listen(test_features.ModuleTest):
     def test_the_socket_accepts_connections(self):
-        self.load("", '{"keep_ports": true}', strict=True)
+        self.load("")
         with listen("localhost", 0) as server, socket.create_connection(server.getsockname()) as client, server.accept()[0] as peer:
             self.assertEqual(client.getsockname(), peer.getpeername())
 
@@ -27,8 +29,9 @@ class Listen(test_features.ModuleTest):
             sockets.withdraw()
             self.assertRaises(ConnectionRefusedError, socket.create_connection, address)
 
-    def test_the_call_needs_the_manifest_field(self):
-        self.load("", "{}", strict=True)
+    def test_a_refusal_of_the_host_is_an_os_error(self):
+        self.load("")
+        self.cluster._do_listen = mock.Mock(side_effect=HostError('add "keep_ports" to plugin.json', errno.EACCES))
         with self.assertRaisesRegex(OSError, "keep_ports") as caught:
             listen("127.0.0.1", 0)
         self.assertEqual(errno.EACCES, caught.exception.errno)

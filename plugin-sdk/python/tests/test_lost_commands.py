@@ -44,7 +44,7 @@ class Module(Base):
 class LostCommands(unittest.TestCase):
     def load(self, source: str) -> "list[str]":
         with RunnerProcess(Plugins(self).write("sample", source)) as runner:
-            return runner.initialize().get("level_uses", {}).get("lost_commands", [])
+            return runner.initialize().get("lost_commands", [])
 
     def test_each_mistake_is_reported_with_its_cause(self) -> None:
         expected = [

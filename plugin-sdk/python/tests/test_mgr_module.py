@@ -8,6 +8,7 @@ import unittest
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
 from fake_host import FakeCluster, Plugins  # noqa: E402
+from loaded_module import LoadedModule  # noqa: E402
 from mgrp_runtime import maps  # noqa: E402
 from mgrp_runtime.errors import HostError  # noqa: E402
 from mgrp_runtime.host import by_labels  # noqa: E402
@@ -33,11 +34,7 @@ class ModuleTest(unittest.TestCase):
 
     def load(self, files, cluster=None, name="mod"):
         self.cluster = cluster or FakeCluster()
-        self.addCleanup(setattr, sys, "path", list(sys.path))
-        self.addCleanup(setattr, sys, "path_hooks", list(sys.path_hooks))
-        from mgr_module import CLICommand
-        CLICommand.COMMANDS.clear()
-        return self.cluster.load(Plugins(self).write(name, files))
+        return LoadedModule(self, self.cluster, Plugins(self).write(name, files))
 
     def bare(self, cluster=None, body=""):
         return self.load("from mgr_module import *\nfrom mgr_module import MgrModule, Option\nclass Module(MgrModule):\n"
@@ -288,6 +285,13 @@ class OptionsAndStore(ModuleTest):
 
 
 class ClusterState(ModuleTest):
+
+    def test_a_module_may_read_a_document_again_and_sees_the_new_one(self):
+        module = self.bare(FakeCluster(documents={"osd_map": {"epoch": 1}}))
+        self.assertEqual(1, module.get("osd_map")["epoch"])
+        self.assertIs(module.get("osd_map"), module.get("osd_map"))
+        self.cluster.set_document("osd_map", {"epoch": 2})
+        self.assertEqual(2, module.get("osd_map")["epoch"])
 
     def test_counters_have_ceph_s_shapes(self):
         module = self.bare(FakeCluster(counters={("osd", "0", "osd.op"): [[1.5, 10], [6.5, 20]],

@@ -10,36 +10,28 @@ from unittest import mock
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 
-from fake_host import FakeCluster  # noqa: E402
+from fake_host import SDK, FakeCluster  # noqa: E402
+from loaded_module import LoadedModule  # noqa: E402
 import mgrp  # noqa: E402
 from mgrp_runtime import balancer_pgs, ceph_patches  # noqa: E402
 from mgrp_runtime.errors import HostError  # noqa: E402
 
-PGS = [
-    {"pgid": "1.0", "state": "active+clean", "stat_sum": {"num_bytes": 0}},
-    {"pgid": "1.1", "state": "unknown", "stat_sum": {"num_bytes": 0}},
-]
+PGS = [{"pgid": "1.0", "num_bytes": 0, "scrub_schedule": None}, {"pgid": "1.1", "num_bytes": None, "scrub_schedule": None}]
 
 
 class Selection(unittest.TestCase):
 
-    def load(self, **documents):
-        self.addCleanup(setattr, sys, "path", list(sys.path))
-        self.addCleanup(setattr, sys, "path_hooks", list(sys.path_hooks))
-        FakeCluster(documents=documents).load(os.path.join(HERE, "..", "conformance"))
+    def setUp(self):
+        cluster = FakeCluster(documents={"pg_stats pgid num_bytes scrub_schedule": {"pg_stats": PGS}})
+        LoadedModule(self, cluster, os.path.join(SDK, "conformance"))
 
-    def test_a_fake_cluster_returns_only_the_selected_fields_with_none_for_those_not_reported(self):
-        self.load(pg_stats={"pg_stats": PGS})
-        self.assertEqual(
-            [{"pgid": "1.0", "num_bytes": 0, "scrub_schedule": None}, {"pgid": "1.1", "num_bytes": None, "scrub_schedule": None}],
-            mgrp.pg_stats("pgid", "num_bytes", "scrub_schedule"))
+    def test_the_host_is_asked_for_only_the_selected_fields(self):
+        self.assertEqual(PGS, mgrp.pg_stats("pgid", "num_bytes", "scrub_schedule"))
 
-    def test_a_wrong_selection_and_missing_statistics_are_errors(self):
-        self.load()
-        for fields, code in ((["stat"], errno.EINVAL), ([], errno.EINVAL), (["state"], errno.ENOENT)):
-            with self.subTest(fields), self.assertRaises(HostError) as raised:
-                mgrp.pg_stats(*fields)
-            self.assertEqual(code, raised.exception.errno)
+    def test_a_list_of_fields_and_missing_statistics_are_errors(self):
+        with self.assertRaises(HostError) as raised:
+            mgrp.pg_stats("state")
+        self.assertEqual(errno.ENOENT, raised.exception.errno)
         self.assertRaises(TypeError, mgrp.pg_stats, ["state"])
 
 

@@ -10,9 +10,10 @@ import unittest
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 PLUGIN = os.path.dirname(HERE)
-sys.path.append(os.path.join(PLUGIN, "..", "..", "plugin-sdk", "python"))
+sys.path.append(os.path.join(PLUGIN, "..", "..", "plugin-sdk", "python", "tests"))
 
-from mgr_testing import FakeCluster  # noqa: E402
+from fake_host import FakeCluster, RunnerProcess  # noqa: E402
+from mgr_module import HandleCommandResult  # noqa: E402
 
 VERSION = "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)"
 MOMENTS = ("healthy", "osd_down", "recovering")
@@ -50,28 +51,34 @@ def recorded(moment, json_moment=False):
     return FakeCluster(documents=documents, counters=counters, metadata=metadata)
 
 
+def run(cluster, prefix, **arguments):
+    with RunnerProcess(PLUGIN, cluster=cluster) as runner:
+        runner.initialize()
+        return HandleCommandResult(**runner.command(prefix, **arguments))
+
+
 class AgainstCeph(unittest.TestCase):
     maxDiff = None
 
     def test_fs_status_prints_the_recorded_table(self):
         for moment in MOMENTS:
             with self.subTest(moment):
-                self.assertEqual(recorded(moment).load(PLUGIN).command("fs status"), (0, asset(moment, "fs_status.txt"), ""))
+                self.assertEqual(run(recorded(moment), "fs status"), (0, asset(moment, "fs_status.txt"), ""))
 
     def test_osd_status_prints_the_recorded_table(self):
         for moment in MOMENTS:
             with self.subTest(moment):
-                self.assertEqual(recorded(moment).load(PLUGIN).command("osd status"), (0, asset(moment, "osd_status.txt"), ""))
+                self.assertEqual(run(recorded(moment), "osd status"), (0, asset(moment, "osd_status.txt"), ""))
 
     def test_fs_status_in_json_is_the_recorded_object(self):
         for moment in MOMENTS:
             for format in ("json", "json-pretty"):
                 with self.subTest(moment, format=format):
-                    answer = recorded(moment, json_moment=True).load(PLUGIN).command("fs status", format=format)
+                    answer = run(recorded(moment, json_moment=True), "fs status", format=format)
                     self.assertEqual(json.loads(answer.stdout), asset(moment, "fs_status.json"))
 
     def test_json_pretty_is_laid_out_as_recorded(self):
-        answer = recorded("healthy", json_moment=True).load(PLUGIN).command("fs status", format="json-pretty")
+        answer = run(recorded("healthy", json_moment=True), "fs status", format="json-pretty")
         with open(os.path.join(HERE, "assets", "healthy", "fs_status.json")) as f:
             self.assertEqual(answer.stdout, f.read().strip())
 
@@ -80,12 +87,11 @@ class Behaviour(unittest.TestCase):
 
     def setUp(self):
         self.cluster = recorded("healthy")
+        self.fs_map = asset("healthy", "documents.json")["fs_map"]
+        self.cluster.set_document("fs_map", self.fs_map)
 
     def run_command(self, prefix, **arguments):
-        return self.cluster.load(PLUGIN).command(prefix, **arguments)
-
-    def fs_map(self):
-        return self.cluster.document("fs_map")
+        return run(self.cluster, prefix, **arguments)
 
     def test_a_file_system_that_is_not_there_is_an_error(self):
         self.assertEqual(self.run_command("fs status", fs="nope"), (-22, "", "Invalid filesystem: nope"))
@@ -104,19 +110,19 @@ class Behaviour(unittest.TestCase):
         self.assertEqual(osds[0]["state"], ["exists", "up"])
 
     def test_a_failed_rank_is_shown_without_numbers(self):
-        self.fs_map()["filesystems"][0]["mdsmap"]["up"] = {}
+        self.fs_map["filesystems"][0]["mdsmap"]["up"] = {}
         lines = self.run_command("fs status").stdout.splitlines()
         self.assertEqual(lines[0], "cephfs - 0 clients")
         self.assertEqual(lines[3].split(), ["0", "failed"])
 
     def test_a_laggy_rank_is_yellow_and_has_no_request_rate(self):
-        self.fs_map()["filesystems"][0]["mdsmap"]["info"]["gid_4192"]["laggy_since"] = "2026-11-22"
+        self.fs_map["filesystems"][0]["mdsmap"]["info"]["gid_4192"]["laggy_since"] = "2026-11-22"
         line = self.run_command("fs status").stdout.splitlines()[3]
         self.assertIn("\033[1;33mactive(laggy)\033[0m", line)
         self.assertNotIn("Reqs", line)
 
     def test_a_standby_replay_daemon_is_shown_with_its_event_rate(self):
-        info = self.fs_map()["filesystems"][0]["mdsmap"]["info"]
+        info = self.fs_map["filesystems"][0]["mdsmap"]["info"]
         info["gid_9"] = dict(info["gid_4192"], name="r", state="up:standby-replay", gid=9)
         self.cluster.counters["mds", "r", "mds_log.replayed"] = series(12)
         self.cluster.metadata["mds", "r"] = {"ceph_version": VERSION}
@@ -132,7 +138,7 @@ class Behaviour(unittest.TestCase):
         self.assertEqual(answer["mds_version"][1], {"version": "ceph version 17", "daemons": ["m"]})
 
     def test_a_cluster_without_standby_daemons_has_no_standby_table(self):
-        self.fs_map()["standbys"] = []
+        self.fs_map["standbys"] = []
         self.assertNotIn("STANDBY", self.run_command("fs status").stdout)
 
     def test_a_counter_that_started_again_counts_as_nothing(self):

@@ -18,7 +18,7 @@ dev_down
 
 manifest() {
   mkdir -p "$1"
-  echo "{\"name\": \"$1\", \"version\": \"1.0.0\", \"language\": \"$2\", \"level\": \"0.9\"}" > "$1/plugin.json"
+  echo "{\"name\": \"$1\", \"version\": \"1.0.0\", \"language\": \"$2\"}" > "$1/plugin.json"
 }
 
 step "pip"
@@ -38,7 +38,10 @@ export PIP_NO_INDEX=1 PIP_FIND_LINKS=/usr/share/python-wheels
 /usr/bin/python3 -m venv venv
 venv/bin/pip install "$packages"/*.whl
 venv/bin/pip install --target with_pip/site-packages -r with_pip/requirements.txt
-says it-works venv/bin/python -c 'import mgr_testing; print(mgr_testing.FakeCluster().load("with_pip").command("with pip").stdout)'
+says it-works venv/bin/python -c '
+from mgrp_cluster import Cluster
+with Cluster("with_pip") as cluster:
+    print(cluster.ceph("with pip"))'
 says 'def \(self: .*str' mypy --python-executable venv/bin/python -c 'import mgr_module; reveal_type(mgr_module.MgrModule.get_store)'
 
 step "npm"

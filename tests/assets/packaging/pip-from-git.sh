@@ -17,9 +17,7 @@ venv/bin/pip install "git+file://$repository@$(git -C "$repository" rev-parse HE
 says "Version: $(venv/bin/python -c 'import mgrp_runtime; print(mgrp_runtime.VERSION)')" venv/bin/pip show mgrp-sdk
 ls venv/lib/python3*/site-packages/mgr_module/py.typed
 
-mkdir hello
-echo '{"name": "hello", "version": "1.0.0", "language": "python", "level": "0.9"}' > hello/plugin.json
-cat > hello/module.py << 'END'
+cat > module.py << 'END'
 from mgr_module import CLIReadCommand, HandleCommandResult, MgrModule
 
 
@@ -28,4 +26,4 @@ class Module(MgrModule):
     def hello(self) -> HandleCommandResult:
         return HandleCommandResult(stdout="it works")
 END
-says '^it works$' venv/bin/python -c 'import mgr_testing; print(mgr_testing.FakeCluster().load("hello").command("hello").stdout)'
+says '^it works$' venv/bin/python -c 'import mgrp, mgrp_cluster, module; print(module.Module.hello(None).stdout)'
