@@ -17,15 +17,14 @@ CLASSES = {
 
 def rows(context: Context) -> list[Row]:
     unpack = package_steps.unpack(context, is_release=True)
-    *_, previous = package_steps.RELEASES
     return [
-        Step('module-versions', ['packaging/check-module-versions.sh', package_steps.RELEASES[previous]], 5, ['jq'], is_early=True),
+        Step('module-versions', ['packaging/check-module-versions.sh', package_steps.RELEASES[package_steps.NEWEST]], 5, ['jq'],
+             is_early=True),
         *package_steps.build_and_check(context, unpack),
         ci_tier(context, unpack),
         *(classes(context, project, unpack) for project in CLASSES),
         *matrix_steps.rows(context, unpack),
         *upgrades(context, unpack),
-        package_steps.sequences(context, unpack),
         *faults(context, unpack),
         large_cluster('large-cluster', unpack, release=20, osds=700, pgs=16384, callers=320, minutes=40),
     ]
@@ -39,7 +38,7 @@ def large_cluster(name: str, unpack: Step, *, release: int, osds: int, pgs: int,
 
 
 def ci_tier(context: Context, unpack: Step) -> Step:
-    """This includes lint, the stored samples of every format, and the replay of the releases."""
+    """This includes lint, the stored samples of every format, and the replay of the newest release."""
     full_tier = ['MGRP_TESTS', 'MGRP_CHECK_TYPES', 'MGRP_SEED', 'MGRP_CHAOS_SEED', 'MGRP_FUZZ_SEED']
     command = ['env', *(f'--unset={name}' for name in full_tier), f'MGRP_PACKAGED={context.mgrp}', '.ci/run']
     return Step('ci', command, 60, ['dotnet', 'node', 'ci', 'ceph20'], [unpack], uses=Uses.MACHINE, is_early=True)
@@ -53,9 +52,8 @@ def classes(context: Context, project: str, unpack: Step) -> Group:
 
 def upgrades(context: Context, unpack: Step) -> list[Step]:
     """Opens the data of every release. A managers' step also opens the monitor's store, so an older release needs only one step."""
-    *older, _ = package_steps.RELEASES
-    covered = {f'upgrade/{version}/monitors' for version in older if version not in package_steps.ONLY_MONITOR_UPGRADES}
-    return [step for step in package_steps.upgrades(context, unpack, package_steps.RELEASES) if step.name not in covered]
+    covered = {f'upgrade/{version}/monitors' for version in package_steps.OLDER if version not in package_steps.ONLY_MONITOR_UPGRADES}
+    return [step for step in package_steps.upgrades(context, unpack) if step.name not in covered]
 
 
 def faults(context: Context, unpack: Step) -> list[Step]:

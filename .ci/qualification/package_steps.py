@@ -1,6 +1,5 @@
 """The steps that build the packages, check them and upgrade to them. The gate and the campaign share these."""
 from pathlib import Path
-from typing import Iterable
 
 from . import checkout
 from .context import Context
@@ -8,12 +7,9 @@ from .needs import TOOLS
 from .step import Step, Uses
 
 RELEASES = checkout.releases()
+*OLDER, NEWEST = RELEASES
 # The manager's upgrade test uses secrets, which these lack.
 ONLY_MONITOR_UPGRADES = ('0.1.0', '0.2.0')
-# From this release, a manager that cannot use a package yields to a standby.
-FIRST_THAT_YIELDS = [0, 8, 0]
-
-SEQUENCES = 200
 
 UNPACK = '''
 cd "$1"
@@ -64,24 +60,21 @@ def build_release(version: str) -> Step:
                 is_resumable=False, uses=Uses.BUILD)
 
 
-def sequences(context: Context, unpack: Step) -> Step:
-    """Compares the package commands with those of the releases that .ci/sequences knows."""
-    versions = ('0.8.0', '0.9.0')
-    releases = [f'--release={version}={mgrp_of(version)}' for version in versions]
-    command = ['.ci/sequences', str(context.mgrp), f'--seeds={context.seed}-{context.seed + SEQUENCES - 1}', *releases]
-    return Step('sequences', command, 60, after=[unpack, *map(build_release, versions)])
+def upgrades(context: Context, unpack: Step) -> list[Step]:
+    """Only daemons of the newest release run next to this build. Those of an older release are all stopped first."""
+    def step(version: str, name: str, needs: list[str], script: str, *arguments: Path) -> Step:
+        command = [f'tests/assets/{script}', *map(str, arguments)]
+        return Step(f'upgrade/{version}/{name}', command, 20, needs, [unpack, build_release(version)])
 
-
-def upgrades(context: Context, unpack: Step, versions: Iterable[str]) -> list[Step]:
+    new = context.mgrp
     steps = []
-    for version in versions:
-        old, build = mgrp_of(version), build_release(version)
-        steps.append(Step(f'upgrade/{version}/monitors', ['tests/assets/monitors/rolling.sh', context.mgrp, old], 20,
-                          ['ceph16'], [unpack, build]))
+    for version in OLDER:
+        steps.append(step(version, 'monitors', ['ceph16'], 'monitors/old-stores.sh', new, mgrp_of(version)))
         if version not in ONLY_MONITOR_UPGRADES:
-            steps.append(Step(f'upgrade/{version}/managers', ['tests/assets/manager/mixed-versions.sh', old, context.mgrp], 20,
-                              ['jq'], [unpack, build]))
-        if [int(number) for number in version.split('.')] >= FIRST_THAT_YIELDS:
-            steps.append(Step(f'upgrade/{version}/sdk', ['tests/assets/manager/newer-sdk.sh', old, context.mgrp], 20,
-                              ['dotnet', 'jq'], [unpack, build]))
-    return steps
+            steps.append(step(version, 'managers', ['jq'], 'manager/old-records.sh', mgrp_of(version), new))
+    return [
+        *steps,
+        step(NEWEST, 'rolling', ['ceph16'], 'monitors/rolling.sh', new, mgrp_of(NEWEST)),
+        step(NEWEST, 'managers', ['jq'], 'manager/mixed-versions.sh', mgrp_of(NEWEST), new),
+        step(NEWEST, 'sdk', ['dotnet', 'jq'], 'manager/newer-sdk.sh', mgrp_of(NEWEST), new),
+    ]

@@ -20,7 +20,6 @@ BY_CLASS = {
 NEEDS = {
     'plugin-sdk/python/tests': ['node', 'full', 'ceph18', 'ceph20'],
     '.ci/releases/tests': ['node', 'curl', 'jq'],
-    '.ci/releases/source/tests': ['node', 'curl', 'jq'],
 }
 USES = {'plugin-sdk/python/tests': Uses.NETWORK, 'plugin-sdk/javascript/test': Uses.NETWORK}
 # These suites do not start mgrp, so they do not wait for the packages.

@@ -39,6 +39,12 @@ class TableTests(unittest.TestCase):
         versions = {step.name.split('/')[1] for step in self.gate if step.name.startswith('upgrade/')}
         self.assertEqual(set(checkout.releases()), versions)
 
+    def test_only_the_newest_release_runs_next_to_this_build(self) -> None:
+        mixed = ('rolling.sh', 'mixed-versions.sh', 'newer-sdk.sh')
+        for steps in (self.steps, self.gate):
+            versions = [step.name.split('/')[1] for step in steps if Path(step.command[0]).name in mixed]
+            self.assertEqual([list(checkout.releases())[-1]] * len(mixed), versions)
+
     def test_the_compatibility_page_has_the_versions_of_the_matrix(self) -> None:
         packages = {'Python': 'python', 'Node.js': 'nodejs', 'glibc': 'sysroot_linux-64', 'OpenSSL': 'openssl', 'libstdc++': 'libstdcxx-ng'}
         page = (ROOT / 'docs/reference/compatibility.md').read_text(encoding='utf-8')

@@ -8,7 +8,7 @@ using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Storage;
 
-/// <summary>The records that mgrp 0.3 (ada096f) stored in tests/assets/manager/mixed-versions.sh. Do not regenerate the sample.</summary>
+/// <summary>The records that mgrp 0.3 (ada096f) stored in tests/assets/manager/old-records.sh. Do not regenerate the sample.</summary>
 public sealed class StoredRecordTests
 {
     private static readonly Dictionary<string, string> Sample = JsonSerializer.Deserialize<Dictionary<string, string>>(

@@ -1,5 +1,5 @@
 #!/bin/bash
-# newer-sdk.sh OLD NEW: a manager of the OLD mgrp (0.8 or later) refuses a C# package that the NEW one has built. It runs the previous
+# newer-sdk.sh OLD NEW: a manager of the OLD mgrp (0.10 or later) refuses a C# package that the NEW one has built. It runs the previous
 # package instead, or yields to a standby. Needs the .NET SDK and jq.
 # shellcheck source=../packaging/steps.sh
 . "$(dirname "$0")/../packaging/steps.sh"

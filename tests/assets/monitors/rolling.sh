@@ -1,20 +1,16 @@
 #!/bin/bash
-# rolling.sh MGRP OLD: upgrades three monitors one by one while a client writes, with a downgrade before the last one.
-# OLD is the mgrp of an earlier release, which .ci/build-commit builds.
-old=$(realpath "${2:?usage: rolling.sh MGRP OLD}")
-. "$(dirname "$0")/../manager/common.sh"
-old_format=2
-[[ $("$old" --version) != *0.1.0* ]] || old_format=1
-net=127.$((RANDOM % 250 + 1)).$((RANDOM % 250 + 1))
-printf '[global]\nmon_host = %s\nkeyring = %s\n' "v2:$net.1:3300,v2:$net.2:3300,v2:$net.3:3300" "$work/keyring" > ceph.conf
+# rolling.sh MGRP OLD: upgrades three monitors and then two managers one by one, with downgrades of monitors in between. One client
+# writes to the monitors throughout, and two write to a module's store. OLD is the mgrp of the newest release.
+# shellcheck source=three-monitors.sh
+. "$(dirname "$0")/three-monitors.sh"
 
-# run PROGRAM NAME [OPTION...]
-run() {
-  [ ! -e "$2.pid" ] || stop "$2"
-  "$1" mon run --id "$2" --data "$2" "${@:3}" >> "$2.out" 2>&1 &
-  echo $! > "$2.pid"
+writers=(monitors first second)
+written() { [ "$(wc -l < "$1.acknowledged")" -gt "$2" ]; }
+# all_write COUNT: each client gets that many more acknowledgments.
+all_write() {
+  local writer
+  for writer in "${writers[@]}"; do soon written "$writer" $(($(wc -l < "$writer.acknowledged") + $1)); done
 }
-written() { [ "$(wc -l < acknowledged)" -gt "$1" ]; }
 turn() {
   step "mon.$2 to $("$1" --version)"
   run "$@"
@@ -23,54 +19,74 @@ turn() {
   ceph osd pool create "pool$((++turns))" 1
   ceph auth get-or-create "client.$turns" mon 'allow r' > /dev/null
   ceph config set osd osd_max_backfills "$turns"
-  soon written $(($(wc -l < acknowledged) + 100))
+  all_write 100
+}
+# run_manager PROGRAM NAME: starts or restarts a manager.
+run_manager() {
+  [ ! -e "mgr.$2.pid" ] || stop "mgr.$2"
+  manager_key "$2"
+  "$1" mgr run --id "$2" -c "$CEPH_CONF" -k "mgr.$2/keyring" --state "$work/mgr.$2/state" >> "mgr.$2.out" 2>&1 &
+  echo $! > "mgr.$2.pid"
 }
 
-fsid=$(< /proc/sys/kernel/random/uuid) turns=0
-for name in a b c; do
-  "$old" mon mkfs --id $name --data $name --fsid "$fsid" --keyring keyring --cipher aes \
-    --mon "a=$net.1:3300" --mon "b=$net.2:3300" --mon "c=$net.3:3300"
-  run "$old" $name
-done
-/usr/bin/python3 -u - > acknowledged << 'END' &
-import json, os, rados, time
-with rados.Rados(conffile='') as cluster:
-    count = 0
-    while not os.path.exists('stop'):
-        answer = cluster.mon_command(json.dumps({'prefix': 'config-key set', 'key': f'n/{count}', 'val': f'{count}'}), b'')
-        assert answer[0] == 0, answer
-        print(count := count + 1)
-        time.sleep(0.02)
-    kept = json.loads(cluster.mon_command('{"prefix": "config-key dump", "key": "n/"}', b'')[1])
-    assert kept == {f'n/{number}': f'{number}' for number in range(count)}
+turns=0
+run_manager "$old" y
+active y
+run_manager "$old" z
+mkdir ledger
+echo '{"name": "ledger", "version": "1.0.0", "language": "python", "level": "0.9", "capabilities": {"store": ["*"]}}' > ledger/plugin.json
+cat > ledger/module.py << 'END'
+import json
+
+from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule
+
+
+class Module(MgrModule):
+    @CLIWriteCommand("ledger set")
+    def write(self, key: str, val: str):
+        """Store a value"""
+        self.set_store(key, val)
+        return 0, "", ""
+
+    @CLIReadCommand("ledger dump")
+    def dump(self, key: str):
+        """Print the values below a prefix"""
+        return 0, json.dumps(self.get_store_prefix(key)), ""
 END
-writer=$!
+"$old" module pack ledger --no-check
+ceph module install -i ledger-1.0.0.mgrp
+
+pids=()
+for writer in "${writers[@]}"; do
+  /usr/bin/python3 -u "$assets/monitors/writer.py" "$writer" > "$writer.acknowledged" &
+  pids+=($!)
+done
 # Each store must have data of the old release before it is upgraded.
-soon says 'quorum 0,1,2' ceph mon stat
-soon written $(($(wc -l < acknowledged) + 10))
+all_write 10
 
 turn "$mgrp" a
 turn "$mgrp" b
-if [ $old_format = 1 ]; then
-  soon says 'not available until all monitors are upgraded' fails ceph osd tier add pool1 pool2
-fi
 turn "$old" a
 turn "$old" b
 for name in c b a; do turn "$mgrp" $name; done
 soon says 'required: .*mgrp-format-2' ceph mon feature ls
 ceph osd tier add pool1 pool2
 
-if [ $old_format = 1 ]; then
-  step "the quorum rejects the old release"
-  run "$old" c
-  soon grep 'needs features that this member has not' c.out
-  soon gone "$(cat c.pid)"
-  rm c.pid
-else
-  step "the old release rejoins, because the store format is the same"
-  turn "$old" c
-fi
+step "the old release rejoins, because the store format is the same"
+turn "$old" c
 turn "$mgrp" c
+
+# The standby is first. When the active manager is restarted, that one takes over.
+version=$("$mgrp" --version | cut -d ' ' -f 2)
+active y
+for name in z y; do
+  step "mgr.$name to $version"
+  run_manager "$mgrp" $name
+  soon says "\"mgrp_version\": \"$version" ceph mgr metadata $name
+  soon says "standbys: $name" ceph -s
+  all_write 100
+done
+active z
 
 step "a port for kernel clients"
 ceph mon set-addrs c "[v2:$net.3:3300,v1:$net.3:6789]"
@@ -85,7 +101,7 @@ turn "$mgrp" c --no-v1
 fails bash -c ": < /dev/tcp/$net.3/6789"
 
 touch stop
-wait "$writer"
+for pid in "${pids[@]}"; do wait "$pid"; done
 says "^$turns$" ceph config get osd osd_max_backfills
 [ "$(ceph osd pool ls | wc -l)" = "$turns" ]
-step "$(tail -n 1 acknowledged) writes, none failed or lost"
+step "no write was lost: $(wc -l < monitors.acknowledged) to the monitors, $(cat {first,second}.acknowledged | wc -l) to the module"

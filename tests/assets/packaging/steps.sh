@@ -35,14 +35,14 @@ soon() {
   "$@"
 }
 
-# dev_up MGRP [OPTION...], dev_down: a dev cluster in the working directory.
+# dev_up MGRP [OPTION...], dev_down: a dev cluster in the working directory. It must report HEALTH_OK, or $dev_health.
 dev_up() {
   : > dev.log
   "$1" dev "${@:2}" < /dev/null >> dev.log 2>&1 &
   dev=$!
   soon is_ready_or_gone || true
   says READY cat dev.log || return
-  soon says 'HEALTH_OK.*3 up.*active\+clean' "$1" ceph -s
+  soon says "${dev_health:-HEALTH_OK}.*3 up.*active\+clean" "$1" ceph -s
 }
 is_ready_or_gone() { grep -q READY dev.log || ! kill -0 "$dev"; }
 dev_down() { kill "$dev"; wait "$dev"; dev=; }
