@@ -4,8 +4,7 @@ from pathlib import Path
 from qualification import ROOT
 
 STORED = ROOT / 'tests/assets/releases'
-# The directory of the modules whose source is packed again, in STORED and in the directory of each release.
-REPACK = 'repack'
+SOURCES = STORED / 'sources'
 
 
 def version_of(folder: Path) -> list[int]:

@@ -1,5 +1,6 @@
 """A temporary dev cluster, next to which the steps of a session run."""
 import os
+import shutil
 import subprocess
 import tempfile
 from contextlib import contextmanager
@@ -8,6 +9,7 @@ from typing import Iterator, NamedTuple
 
 from qualification import ROOT
 
+from . import SOURCES
 from .session import significant_lines
 
 FUNCTIONS = ROOT / 'tests/assets/releases/functions.sh'
@@ -36,10 +38,21 @@ class Cluster:
                               stdin=subprocess.DEVNULL, capture_output=True, encoding='utf-8', errors='replace', umask=UMASK)
         return Result(done.returncode, significant_lines(done.stdout), done.stderr)
 
-    def require(self, command: str) -> None:
+    def require(self, command: str) -> list[str]:
         result = self.run(command)
         if result.exit_code != 0:
             raise RuntimeError('\n'.join([f'exit code {result.exit_code} from: {command}', *result.output, result.errors]))
+        return result.output
+
+    def copy_sources(self) -> None:
+        """The copy is outside the repository, so that MSBuild does not import today's Directory.* files."""
+        shutil.copytree(SOURCES, self.folder / 'sources')
+        self.require('chmod -R go-w sources')
+
+    def restore(self, release: Path) -> None:
+        for file in release.iterdir():
+            shutil.copyfile(file, self.folder / file.name)
+        self.require('restore')
 
 
 @contextmanager

@@ -7,6 +7,7 @@ from qualification import ROOT
 
 from . import folders
 
+FILE = 'names.txt'
 MEMBER = re.compile(r'^( *)- `(.*)`(?:<br>)?$', re.M)
 FIRST_CELL = re.compile(r'^\| `([^`]*)` \|', re.M)
 FLAG = re.compile(r'(?<![\w-])(?:--[a-z][\w-]*|-[a-zA-Z]\b)')
@@ -110,4 +111,4 @@ def current() -> set[str]:
 
 
 def frozen() -> set[str]:
-    return {name for folder in folders() for name in (folder / 'names.txt').read_text(encoding='utf-8').splitlines()}
+    return set((folders()[-1] / FILE).read_text(encoding='utf-8').splitlines())

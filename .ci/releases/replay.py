@@ -1,11 +1,9 @@
 """Runs the stored session of a release with another mgrp."""
 import difflib
-import shutil
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Iterator
 
-from . import STORED, cluster, session
+from . import cluster, session
 from .cluster import Result
 from .session import Step
 
@@ -15,9 +13,8 @@ ERROR_LINES = 8
 
 def run(mgrp: Path, release: Path, steps: list[Step]) -> Iterator[tuple[Step, Result]]:
     with cluster.start(mgrp) as dev:
-        for file in filter(Path.is_file, release.iterdir()):
-            shutil.copyfile(file, dev.folder / file.name)
-        dev.require('restore')
+        dev.restore(release)
+        dev.require('all_run')
         for step in steps:
             yield step, dev.run(step.command)
 
@@ -32,14 +29,3 @@ def differences(mgrp: Path, release: Path) -> list[str]:
     """Describes each step that fails, or that prints something else than it did in the release."""
     steps = session.parse((release / SESSION).read_text(encoding='utf-8'))
     return [describe(step, result) for step, result in run(mgrp, release, steps) if result.exit_code or result.output != step.output]
-
-
-def report(mgrp: Path, parts: list[Path]) -> str:
-    """Replays the sessions in these directories, two at a time. Returns an empty string if no step differs."""
-    with ThreadPoolExecutor(max_workers=2) as pool:
-        results = list(pool.map(lambda part: differences(mgrp, part), parts))
-    lines = []
-    for part, steps in zip(parts, results):
-        if steps:
-            lines += [f'{len(steps)} steps differ between {part.relative_to(STORED)} (-) and this build (+):', *steps]
-    return '\n'.join(lines)

@@ -6,7 +6,7 @@ from pathlib import Path
 from unittest import mock
 
 from qualification import ROOT
-from releases import folders, session, shipped, version_of
+from releases import folders, record, session, shipped, version_of
 from releases.session import Step
 
 
@@ -25,6 +25,12 @@ class AddingTests(unittest.TestCase):
                 Path(stored, version).mkdir()
 
             self.assertEqual(versions, [folder.name for folder in folders()])
+
+    def test_only_the_newest_release_has_more_than_data(self) -> None:
+        *older, newest = folders()
+
+        self.assertEqual([], [file for release in older for file in release.iterdir() if file.name in record.PROGRAM_FILES])
+        self.assertEqual([], [name for name in record.PROGRAM_FILES if not (newest / name).exists()])
 
     def test_only_released_dotnet_members_become_shipped(self) -> None:
         with tempfile.TemporaryDirectory() as folder:

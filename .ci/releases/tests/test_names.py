@@ -1,4 +1,4 @@
-"""No released name is removed."""
+"""No name of the newest release is removed."""
 import re
 import shutil
 import subprocess

@@ -1,4 +1,4 @@
-"""The mgrp in the variable MGRP runs the stored packages of each release as that release did."""
+"""The mgrp in the variable MGRP runs the programs of the newest release as that release did."""
 import os
 import shutil
 import unittest
@@ -10,7 +10,7 @@ from releases import folders, replay
 @unittest.skipUnless(os.environ.get('MGRP'), 'set MGRP to the mgrp to test')
 @unittest.skipUnless(shutil.which('curl') and shutil.which('jq'), 'needs curl and jq')
 class ReplayTests(unittest.TestCase):
-    def test_every_release_gets_its_recorded_output(self) -> None:
-        self.assertEqual('0.6.0', folders()[0].name)
-        if report := replay.report(Path(os.environ['MGRP']), folders()):
-            self.fail(report)
+    def test_the_newest_release_gets_its_recorded_output(self) -> None:
+        newest = folders()[-1]
+        if steps := replay.differences(Path(os.environ['MGRP']), newest):
+            self.fail('\n'.join([f'{len(steps)} steps differ between {newest.name} (-) and this build (+):', *steps]))

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The functions that a step of a session can call. Stored sessions use them, so keep their behavior.
+# The functions that a step of a session can call. The stored session uses them, so keep their behavior.
 # shellcheck source=../packaging/steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../packaging/steps.sh"
 trap - ERR # It names a line in a file, which a step does not have.
@@ -84,6 +84,11 @@ restore() {
     echo 'mgr fail'
   } | batch
   soon find_api
+}
+
+# all_run: every restored package runs.
+all_run() {
+  local packages=(replay_*.mgrp)
   soon are_running ${#packages[@]} || { ceph module ls; return 1; }
 }
 

@@ -8,20 +8,15 @@ using Microsoft.Extensions.DependencyInjection;
 
 /// <summary>Uses the main parts of the .NET SDK. replay_py and replay_js have the same commands and routes.</summary>
 [NotifyTypes(NotifyType.OsdMap)]
-public sealed class ReplayModule : MgrModule
+public sealed class ReplayModule(Drive drive) : MgrModule
 {
     private readonly CounterMetric _runs = new("runs_total", "Runs of the schedule", "kind");
     private bool _hasSeenNoout;
 
-#if SINCE_0_7
-    private readonly Drive _drive;
-
-    public ReplayModule(Drive drive) => _drive = drive;
-
     public static void ConfigureServices(IServiceCollection services) => services.AddSingleton(new Drive(8));
 
     [ModuleRoute("GET", "/injected")]
-    public IResult GetInjected() => Results.Accepted(value: _drive);
+    public IResult GetInjected() => Results.Accepted(value: drive);
 
     [ModuleRoute("GET", "/sequence")]
     public IAsyncEnumerable<int> GetSequence() => AsyncEnumerable.Range(1, 3);
@@ -29,7 +24,6 @@ public sealed class ReplayModule : MgrModule
     [ModuleRoute("POST", "/line")]
     public async Task<int> SendLineAsync(RouteRequest request, CancellationToken ct) =>
         (await Host.SendLineAsync(request.ReadJson<string>(), ct)).Code;
-#endif
 
     [ModuleOption]
     public TimeSpan Interval { get; private set; } = TimeSpan.FromSeconds(30);
@@ -46,6 +40,7 @@ public sealed class ReplayModule : MgrModule
         var archive = new Archive { KeepFor = TimeSpan.FromDays(30), Left = 2, Labels = { ["owner"] = JsonElement.Parse("7") } };
         await Host.Store.SetAsync("text", "plain text", ct);
         await Host.Store.SetJsonAsync("policy", archive, ct);
+        await Host.Store.SetJsonAsync("ticket", new Ticket(new DateOnly(2027, 1, 31), new Robot(4, "left")) { Note = "approved" }, ct);
         await Host.Jobs.StartAsync("count", "a", "Counting", archive, ct);
     }
 
@@ -99,8 +94,8 @@ public sealed class ReplayModule : MgrModule
         return [Host.Store.Get("text"), archive.KeepFor.ToString(), archive.Labels.Keys, Host.Store.Get("absent")];
     }
 
-    [ModuleRoute("GET", "/stored/extended")]
-    public int GetExtended() => Host.Store.GetJson<ExtendedArchive>("policy")!.Copies;
+    [ModuleRoute("GET", "/ticket")]
+    public string GetTicket() => Host.Store.GetJson<Ticket>("ticket")!.ToString();
 
     [ModuleRoute("GET", "/options")]
     public object[] GetOptions() => [Interval, Limit, Token];
@@ -129,19 +124,24 @@ public sealed class ReplayModule : MgrModule
         KeyValuePair.Create("a", 1), FileShare.Read | FileShare.Delete, new { OSDCount = 1, P99Ms = 2 },
     ];
 
-    [ModuleRoute("GET", "/row")]
-    public Row GetRow() => new();
+    [ModuleRoute("POST", "/quotas")]
+    public Quota SetQuota(RouteRequest request) => request.ReadJson<Quota>();
+
+    [ModuleRoute("GET", "/task")]
+    public Task RunWithoutResultAsync() => Task.FromResult("undeclared");
+
+    [ModuleRoute("GET", "/application")]
+    public object GetApplication() => new
+    {
+        HasPublishedFiles = File.Exists(Path.Combine(Host.Identity.PluginPath, "replay_cs.deps.json")),
+        HasOwnDirectory = File.Exists(Path.Combine(AppContext.BaseDirectory, "replay_cs.dll")),
+    };
 
     [ModuleRoute("GET", "/shelves/{shelf}")]
-    public int GetShelf([Range(1, 5)] int shelf) => Math.Min(shelf, 5);
+    public int GetShelf([Range(1, 5)] int shelf) => shelf;
 
     [ModuleRoute("POST", "/tapes")]
-    public RouteResponse AddTape(RouteRequest request)
-    {
-        var tape = request.ReadJson<Tape>();
-        tape.Label ??= "blank";
-        return new(201, new object[] { request.Caller, tape });
-    }
+    public RouteResponse AddTape(RouteRequest request) => new(201, new object[] { request.Caller, request.ReadJson<Tape>() });
 
     [ModuleRoute("POST", "/send")]
     public async Task<RouteResponse> SendAsync(RouteRequest request, CancellationToken ct)

@@ -1,4 +1,4 @@
-// Types whose JSON depends on whether the SDK obeys their attributes.
+// Types with JSON and validation attributes.
 using System.ComponentModel.DataAnnotations;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -23,13 +23,6 @@ public sealed class Archive
 
     [JsonExtensionData]
     public Dictionary<string, JsonElement> Labels { get; set; } = [];
-}
-
-/// <summary>Reads a stored <see cref="Archive"/>, as a later version of the module would.</summary>
-public sealed class ExtendedArchive
-{
-    [JsonRequired]
-    public int Copies { get; set; } = 3;
 }
 
 [JsonDerivedType(typeof(Robot), "robot")]
@@ -63,9 +56,15 @@ public sealed class Library
     internal int Floor { get; set; } = 2;
 }
 
-public sealed class Row
+public sealed record Ticket(DateOnly Due, Drive Drive)
 {
-    public int Rank = 1;
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Note { get; init; }
+}
 
-    public string Name { get; set; } = "first";
+public sealed class Quota
+{
+    public long MaxBytes { get; set; }
+
+    public bool IsApproved { get; private set; }
 }

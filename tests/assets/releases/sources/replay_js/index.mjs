@@ -44,10 +44,6 @@ export default defineModule({
       handler: ({ fail_on: failOn }) => new Findings(
         [{ severity: 'warning', text: 'has no quota', title: 'Quotas', subject: 'rbd', fix: 'ceph df' }], { failOn }),
     },
-    'replay_js misspelled': {
-      perm: 'r',
-      handler: () => new Findings([{ severity: 'info', text: 'is ignored' }], { failon: 'info' }),
-    },
   },
   schedules: {
     yearly: {

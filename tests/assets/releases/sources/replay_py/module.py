@@ -98,6 +98,14 @@ class Module(MgrModule):
     def get_has_counters(self, request: Request) -> Any:
         return "osd.0" in self.get_all_perf_counters()
 
+    @route("GET", "/result")
+    def get_result(self, request: Request) -> HandleCommandResult:
+        return self.fail()
+
+    @route("POST", "/bytes")
+    def echo_bytes(self, request: Request) -> Any:
+        return request.body.hex()
+
     @route("POST", "/remote")
     def call_next(self, request: Request) -> Any:
         return self.remote("replay_js", "describe", request.json())

@@ -8,5 +8,5 @@ class Module(MgrModule):
     def serve(self) -> None:
         outbox = Path(__file__).with_name("outbox")
         starts = len(list(outbox.iterdir()))
-        if starts < 2:  # A manager that reloads the module for each file must not do so forever.
+        if starts < 2:  # Each new file reloads the module.
             (outbox / f"start-{starts + 1}.txt").write_text("started\n")

@@ -1,6 +1,0 @@
-using System.Text.Json;
-
-public static class Audit
-{
-    public static string Describe(Ticket ticket) => JsonSerializer.Serialize(ticket);
-}

@@ -1,2 +1,0 @@
-def worst(values: list[int]) -> int:
-    return max(values)
