@@ -296,7 +296,7 @@ export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   /** The declared metrics by name. An update makes no call to the manager. */
   readonly metrics: Metrics<X>;
 
-  /** The current time. Use it in place of `new Date()`, because the test host controls it. */
+  /** The current time. Use it in place of `new Date()`, because a test cluster controls it. */
   now(): Date;
 
   /** All declared options with their types; a new frozen object after each change. */

@@ -1,3 +1,3 @@
 import testing from './testing.js';
 
-export const { Cluster, ClusterError, createTestHost } = testing;
+export const { Cluster, ClusterError } = testing;

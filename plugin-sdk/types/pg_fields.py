@@ -30,19 +30,19 @@ KINDS = {
 }
 
 
-def wrapped(names: List[str], quote: str, indent: int) -> List[str]:
-    text = " ".join(f"{quote}{name}{quote}," for name in names)
+def wrapped(names: List[str], indent: int) -> List[str]:
+    text = " ".join(f'"{name}",' for name in names)
     return textwrap.wrap(text, 130, initial_indent=" " * indent, subsequent_indent=" " * indent)
 
 
-def csharp(names: List[str], namespace: str, access: str) -> List[str]:
-    head = [f"// {NOTICE}", f"namespace {namespace};", "", f"{access} static class PgFieldNames", "{"]
-    return [*head, "    public static IReadOnlyList<string> All { get; } =", "    [", *wrapped(names, '"', 8), "    ];", "}"]
+def csharp(names: List[str]) -> List[str]:
+    head = [f"// {NOTICE}", "namespace MgrPlatform.Contract;", "", "public static class PgFieldNames", "{"]
+    return [*head, "    public static IReadOnlyList<string> All { get; } =", "    [", *wrapped(names, 8), "    ];", "}"]
 
 
 def python(fields: Dict[str, Kind]) -> List[str]:
     lines = [f'"""{NOTICE}"""', "", "from typing import Any, Dict, List, Literal, Optional, TypedDict", ""]
-    lines += ["PgField = Literal[", *wrapped(list(fields), '"', 4), "]", "", ""]
+    lines += ["PgField = Literal[", *wrapped(list(fields), 4), "]", "", ""]
     lines += ["class PgStats(TypedDict):", f'    """{DESCRIPTION % "None"} Only the selected fields are present."""', ""]
     for name, kind in fields.items():
         lines.append(f"    {name}: {kind.python}" if name in ALWAYS_KNOWN else f"    {name}: Optional[{kind.python}]")
@@ -52,11 +52,6 @@ def python(fields: Dict[str, Kind]) -> List[str]:
 def typescript(fields: Dict[str, Kind]) -> List[str]:
     members = [f"  {name}: {kind.typescript}{'' if name in ALWAYS_KNOWN else ' | null'};" for name, kind in fields.items()]
     return [f"// {NOTICE}", "", f"/** {DESCRIPTION % 'null'} */", "export interface PgStats {", *members, "}"]
-
-
-def javascript(names: List[str]) -> List[str]:
-    return [f"// {NOTICE}", "", "'use strict';", "", "const PG_FIELDS = [", *wrapped(names, "'", 2), "];", "",
-            "module.exports = { PG_FIELDS };"]
 
 
 def page(fields: Dict[str, Kind]) -> List[str]:
@@ -77,12 +72,9 @@ def page(fields: Dict[str, Kind]) -> List[str]:
 def generate() -> Files:
     table = json.loads((SDK / "protocol/pg-fields.json").read_text(encoding="utf-8"))
     fields = {name: KINDS[kind] for name, kind in table.items()}
-    names = list(fields)
     return {
-        SDK.parent / "src/MgrPlatform.Contract/Generated/PgFieldNames.cs": csharp(names, "MgrPlatform.Contract", "public"),
-        SDK / "dotnet/MgrPlatform.PluginSdk.Testing/PgFieldNames.cs": csharp(names, "MgrPlatform.PluginSdk.Testing", "internal"),
+        SDK.parent / "src/MgrPlatform.Contract/Generated/PgFieldNames.cs": csharp(list(fields)),
         SDK / "python/mgrp_runtime/pg_fields.py": python(fields),
         SDK / "javascript/types/pg-stats.d.ts": typescript(fields),
-        SDK / "javascript/lib/testing/pg-fields.js": javascript(names),
         SDK.parent / "docs/reference/pg-fields.md": page(fields),
     }

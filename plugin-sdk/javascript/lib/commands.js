@@ -163,4 +163,4 @@ function withinLimit(answer, limit) {
     : fault(`the reply has ${bytes} bytes, and the limit is ${limit}: return less data`);
 }
 
-module.exports = { parseSignature, declareCommands, argumentsOf, answerOf, answerOfThrown, withinLimit, fault, refusal, isCommandResult };
+module.exports = { declareCommands, argumentsOf, answerOf, answerOfThrown, withinLimit, fault, refusal, isCommandResult };

@@ -30,7 +30,7 @@ function manifestEntries(folder) {
   if (!fs.existsSync(file)) {
     return [];
   }
-  const { main, exports } = JSON.parse(fs.readFileSync(file, 'utf8').replace(/^\uFEFF/, ''));
+  const { main, exports } = JSON.parse(new TextDecoder().decode(fs.readFileSync(file)));
   const exported = typeof exports === 'object' && exports !== null && '.' in exports ? exports['.'] : exports;
   return [pickExport(exported), main].filter((name) => typeof name === 'string');
 }

@@ -74,20 +74,19 @@ function findRepeatedKeys(file, keys) {
 }
 
 /**
- * The member of the result of `initialize` that reports them. The host decides by the module's level whether they are errors.
+ * The member of the result of `initialize` that reports them.
  * @param {{commands?: object}} declared The definition or the class.
  * @param {object} target The definition or the instance.
  * @param {number} count How many commands were declared to the host.
  * @param {{path: string, entry?: string}} plugin
  */
 function reportLostCommands(declared, target, count, plugin) {
-  const messages = [...findInTable(declared.commands, count), ...(target === declared ? [] : findInClass(declared, target))];
-  try {
-    messages.push(...findRepeatedKeys(entryOf(plugin.path, plugin.entry), ['commands', ...Object.keys(declared.commands ?? {})]));
-  } catch {
-    // A test host loads a definition that has no file.
-  }
-  return messages.length > 0 ? { level_uses: { lost_commands: messages.slice(0, MAX_MESSAGES) } } : {};
+  const messages = [
+    ...findInTable(declared.commands, count),
+    ...(target === declared ? [] : findInClass(declared, target)),
+    ...findRepeatedKeys(entryOf(plugin.path, plugin.entry), ['commands', ...Object.keys(declared.commands ?? {})]),
+  ];
+  return messages.length > 0 ? { lost_commands: messages.slice(0, MAX_MESSAGES) } : {};
 }
 
 module.exports = { reportLostCommands };

@@ -283,4 +283,4 @@ function labelValues({ name, labels: names }, labels) {
   return values;
 }
 
-module.exports = { MetricRegistry, labelValues };
+module.exports = { MetricRegistry };

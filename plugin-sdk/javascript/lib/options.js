@@ -11,7 +11,7 @@ const SECONDS = { '': 1, s: 1, sec: 1, second: 1, m: 60, min: 60, minute: 60, h:
 
 /**
  * The value of a text, or undefined when the text is not of the type. The host normalizes what Ceph accepts; the units here are for
- * declared defaults, the test host, and texts that Ceph rejects, such as "yes".
+ * declared defaults and for texts that Ceph rejects, such as "yes".
  */
 function parseOption(type, text) {
   switch (type) {
@@ -169,4 +169,4 @@ function defaultOf({ type, default: value }) {
   return typeof value === 'string' ? parseOption(type, value) ?? value : value;
 }
 
-module.exports = { Options, declareOptions, parseOption };
+module.exports = { Options, declareOptions };

@@ -1,6 +1,6 @@
 'use strict';
 
-const { Buffer, isUtf8 } = require('node:buffer');
+const { Buffer } = require('node:buffer');
 const { answerOf, isCommandResult } = require('./commands.js');
 const { CommandError, errnoOf } = require('./errors.js');
 const { Findings, findingsReply } = require('./findings.js');
@@ -71,16 +71,10 @@ function declareRoutes(routes, handlerOf) {
   return declared;
 }
 
-/** @param {Record<string, any>} sent The parameters of the host's request. @param {AbortSignal} signal @param {string[]} rules */
-function requestOf(sent, signal, rules) {
+/** @param {Record<string, any>} sent The parameters of the host's request. @param {AbortSignal} signal */
+function requestOf(sent, signal) {
   const body = typeof sent.body_base64 === 'string' ? Buffer.from(sent.body_base64, 'base64') : Buffer.from(sent.body ?? '', 'utf8');
   const query = Object.entries(sent.query ?? {}).flatMap(([name, values]) => values.map((/** @type {string} */ value) => [name, value]));
-  function text() {
-    if (rules.includes('request_charset') && !isUtf8(body)) {
-      throw new RouteError(400, "the request's body is not UTF-8");
-    }
-    return body.toString('utf8').replace(/^\uFEFF/, '');
-  }
   return {
     method: sent.method,
     path: sent.path,
@@ -92,9 +86,18 @@ function requestOf(sent, signal, rules) {
     deadlineMs: sent.deadline_ms,
     signal,
     body,
-    text,
-    json: () => parseBody(text()),
+    text: () => decodeBody(body),
+    json: () => parseBody(decodeBody(body)),
   };
+}
+
+/** @param {Uint8Array} body */
+function decodeBody(body) {
+  try {
+    return new TextDecoder('utf-8', { fatal: true }).decode(body);
+  } catch {
+    throw new RouteError(400, "the request's body is not UTF-8");
+  }
 }
 
 /** @param {string} text */
@@ -143,17 +146,13 @@ function statusOf(errno) {
   return Object.entries(STATUS_BY_ERRNO).find(([name]) => errnoOf(name) === errno)?.[1] ?? 500;
 }
 
-/**
- * @param {Function} handler @param {Record<string, any>} sent @param {object} mgr @param {AbortSignal} signal
- * @param {string[]} rules Those of the module's level.
- */
-async function callRoute(handler, sent, mgr, signal, rules) {
-  const takesCommandResults = rules.includes('command_results');
+/** @param {Function} handler @param {Record<string, any>} sent @param {object} mgr @param {AbortSignal} signal */
+async function callRoute(handler, sent, mgr, signal) {
   try {
-    const result = await handler(requestOf(sent, signal, rules), mgr);
-    return responseOf(takesCommandResults && isCommandResult(result) ? outputOf(result) : result);
+    const result = await handler(requestOf(sent, signal), mgr);
+    return responseOf(isCommandResult(result) ? outputOf(result) : result);
   } catch (error) {
-    if (error instanceof RouteError || (takesCommandResults && error instanceof CommandError)) {
+    if (error instanceof RouteError || error instanceof CommandError) {
       const status = error instanceof RouteError ? error.status : statusOf(error.errno);
       return responseOf(new RouteResponse({ error: error.message }, { status }));
     }

@@ -20,18 +20,16 @@ const SERVE_GRACE_MS = 1000;
 const LOGGED_CALLS = new Set(['send_command', 'remote', 'set_module_option', 'start_job']);
 
 /**
- * One module and its life: answers the host's requests, and nothing else. It knows no socket and no process, so
- * that tests can drive it with a host in memory.
+ * One module and its life: answers the host's requests, and nothing else. It knows no socket and no process.
  */
 class Runner {
   #host;
   #load;
   #log;
   #limits = { reply_bytes: 16 * 1024 * 1024 };
-  #rules = [];
   #options;
   #store;
-  #clock;
+  #clock = () => Date.now();
   #metrics;
   #mgr;
   #mgrFor; // Makes a view of the manager whose calls name their cause, for the action log.
@@ -48,8 +46,7 @@ class Runner {
   #faulted = false;
 
   /** @param host `call(method, params, {timeout})`, `notify(method, params)`, `backlog`, and `messageBytes` and `messageDir` to set. @param load finds the definition. */
-  constructor(host, load = loadDefinition, clock = () => Date.now()) {
-    this.#clock = clock;
+  constructor(host, load = loadDefinition) {
     this.#host = host;
     this.#load = load;
     this.#log = new ModuleLog(host);
@@ -57,14 +54,6 @@ class Runner {
 
   get log() {
     return this.#log;
-  }
-
-  get metrics() {
-    return this.#metrics;
-  }
-
-  get mgr() {
-    return this.#mgr;
   }
 
   /** Answers a request of the host. A promise of undefined means: the answer is not wanted any more. */
@@ -115,7 +104,6 @@ class Runner {
     }
     const warnings = [];
     this.#work = params.standby ? 'serveStandby' : 'serve';
-    this.#rules = params.rules ?? [];
     this.#limits = { ...this.#limits, ...params.limits };
     this.#host.messageBytes = params.limits?.message_bytes ?? this.#host.messageBytes;
     this.#host.messageDir = params.message_dir;
@@ -278,7 +266,7 @@ class Runner {
     if (route === undefined) {
       throw new RpcError(-32000, `this module has no route "${params.method} ${params.route}"`, { errno: -2 });
     }
-    return this.#inModule(() => callRoute(route.handler, params, this.#mgrFor({ trigger: 'route' }), signal, this.#rules));
+    return this.#inModule(() => callRoute(route.handler, params, this.#mgrFor({ trigger: 'route' }), signal));
   }
 
   // A caller that has its response must also see the metrics that its request has changed.

@@ -104,4 +104,4 @@ function cellOf({ key, kind }, value) {
   throw new TypeError(`column "${key}" is of kind ${kind}, so a value must be ${expected} or null, not of type ${typeof cell}`);
 }
 
-module.exports = { Table, Tables, needsRendering, rowsAsObjects, tableMembers };
+module.exports = { Table, Tables, needsRendering, tableMembers };

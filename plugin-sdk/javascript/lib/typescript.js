@@ -27,13 +27,12 @@ function sourcesOf(specifier) {
 
 /**
  * Removes the types from a TypeScript file without checking them. Every statement stays on its line.
- * @param {string} source
+ * @param {string} text
  * @param {string} file The path, for error messages.
  * @param {string} [url] If given, the result ends with a source map for the file at this URL.
  * @returns {string}
  */
-function compile(source, file, url) {
-  const text = source.replace(/^\uFEFF/, '');
+function compile(text, file, url) {
   const { code, sourceMap } = transform(text, file, url !== undefined);
   refuseNamespaces(text, code, file);
   if (url === undefined) {

@@ -6,8 +6,7 @@ const net = require('node:net');
 const os = require('node:os');
 const path = require('node:path');
 const readline = require('node:readline');
-
-const { LEVEL_OF_RULE } = require('../lib/testing/levels.js');
+const { isDeepStrictEqual } = require('node:util');
 
 const RUNNER = path.join(__dirname, '..', 'runner.mjs');
 const LIMIT_MS = 60_000;
@@ -21,6 +20,14 @@ function pluginFolder(t, files) {
     fs.writeFileSync(path.join(folder, name), text);
   }
   return folder;
+}
+
+/** The files of a module whose definition has these members, given as source text. */
+function moduleWith(members) {
+  return { 'index.mjs': `
+    import assert from 'node:assert/strict';
+    import { CommandError, RouteError, RouteResponse, Table, defineModule } from 'mgrp';
+    export default defineModule({ ${members} });` };
 }
 
 /** Plays the host for one real runner process. */
@@ -69,8 +76,7 @@ class FakeHost {
     return this.request('initialize', {
       protocol: 1, module: 'probe', path: this.folder, entry: null, class: null, mgr_id: 'x', fsid: 'f',
       ceph_version: 'ceph version 16.2.15', release: 'pacific', options: { log_level: 'debug' }, store: {}, documents: 'shared',
-      limits: { message_bytes: 16777216, reply_bytes: 16777216, concurrency: 8 }, data_dir: this.folder,
-      rules: Object.keys(LEVEL_OF_RULE), ...params,
+      limits: { message_bytes: 16777216, reply_bytes: 16777216, concurrency: 8 }, data_dir: this.folder, ...params,
     });
   }
 
@@ -82,6 +88,21 @@ class FakeHost {
     return host;
   }
 
+  /** Starts a module in which `evaluate` runs functions. */
+  static evaluating(t, members = '', options = {}) {
+    const evaluate = "commands: { evaluate: { handler: async (args, mgr, call) => [await eval(`(${call.inbuf})`)(mgr)] } }";
+    return FakeHost.running(t, moduleWith(`${evaluate}, ${members}`), options);
+  }
+
+  /** Calls a function with `mgr` in the runner's process. It is sent as text, so it sees only the imports of `moduleWith`. */
+  async evaluate(action) {
+    const { retval, stdout, stderr } = await this.command('evaluate', { inbuf: String(action) });
+    if (retval !== 0) {
+      throw new Error(stderr);
+    }
+    return JSON.parse(stdout)[0];
+  }
+
   request(method, params, id = this.#nextId++) {
     const answer = new Promise((resolve, reject) => this.#waiting.set(id, { resolve, reject }));
     this.#send({ jsonrpc: '2.0', id, method, params });
@@ -90,6 +111,32 @@ class FakeHost {
 
   command(cmd, more = {}) {
     return this.request('command', { cmd: typeof cmd === 'string' ? { prefix: cmd } : cmd, inbuf: '', session: 7, deadline_ms: 30000, ...more });
+  }
+
+  /** @param signature The method and path as the module has declared them. */
+  route(signature, more = {}) {
+    const [method, route] = signature.split(' ');
+    return this.request('route', { method, route, path: route, caller: 'test', deadline_ms: 30000, ...more });
+  }
+
+  schedule(name, more = {}) {
+    return this.request('schedule', { name, due: 0, previous: null, trigger: 'timer', ...more });
+  }
+
+  async remote(method) {
+    return (await this.request('remote', { caller: 'test', method, args: [] })).value;
+  }
+
+  /** The series as the runner has last sent it, or undefined if it was never sent or is removed. */
+  series(name, labels = []) {
+    const isWanted = (series) => series.name === name && isDeepStrictEqual(series.labels, labels);
+    const last = this.notifications.findLast(({ method, params }) => method === 'metrics' && [...params.series, ...params.removed].some(isWanted));
+    return last?.params.series.find(isWanted);
+  }
+
+  /** The parameters of the runner's calls of a method. */
+  paramsOf(method) {
+    return this.calls.filter((call) => call.method === method).map((call) => call.params);
   }
 
   notify(method, params) {
@@ -165,4 +212,4 @@ function limited(promise, what) {
   return Promise.race([promise, late]).finally(() => clearTimeout(timer));
 }
 
-module.exports = { FakeHost, pluginFolder, limited };
+module.exports = { FakeHost, moduleWith, pluginFolder, limited };

@@ -5,33 +5,33 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { test } = require('node:test');
-require('../lib/resolve.js');
-const { createTestHost } = require('../testing.js');
-const { pluginFolder } = require('./fake-host.js');
+const { FakeHost } = require('./fake-host.js');
 
 function blockOf(page, text) {
   const guide = fs.readFileSync(path.join(__dirname, '../../../docs/module-authors', page), 'utf8');
   return [...guide.matchAll(/```[jt]s\n([^]*?)```/g)].map((match) => match[1]).find((block) => block.includes(text));
 }
 
+const withDocument = (name, value) => ({ answers: { get: (asked) => ({ version: 1, value: asked.name === name ? value : null }) } });
+
 test('The class of the guide counts', async (t) => {
-  const host = await createTestHost(pluginFolder(t, { 'index.mjs': blockOf('javascript.md', 'class Counter') }));
+  const host = await FakeHost.running(t, { 'index.mjs': blockOf('javascript.md', 'class Counter') });
   await host.command({ prefix: 'count up', by: 2 });
   assert.equal((await host.command({ prefix: 'count up', by: 3 })).stdout, '5\n');
 });
 
 test('The module of the TypeScript page sets its metric', async (t) => {
-  const folder = pluginFolder(t, { 'index.ts': blockOf('typescript.md', 'typeof metrics') });
-  const host = await createTestHost(folder, { documents: { osd_map: { osds: [{ up: 0 }, { up: 1 }] } } });
-  await host.advance('1m');
-  assert.equal(host.metric('osds_down'), 1);
+  const files = { 'index.ts': blockOf('typescript.md', 'typeof metrics') };
+  const host = await FakeHost.running(t, files, withDocument('osd_map', { osds: [{ up: 0 }, { up: 1 }] }));
+  await host.schedule('check');
+  assert.equal(host.series('osds_down').value, 1);
 });
 
 test('The example of the PG statistics finds the large PG', async (t) => {
   const source = `import { defineModule } from 'mgrp';
     export default defineModule({ methods: { async large(args, mgr) { ${blockOf('cluster-data.md', 'pgStats')} return large; } } });`;
-  const pgs = [{ pgid: '1.0', stat_sum: { num_bytes: 1 } }, { pgid: '1.1', stat_sum: { num_bytes: 2 ** 40 } }];
-  const host = await createTestHost(pluginFolder(t, { 'index.mjs': source }), { documents: { pg_stats: { pg_stats: pgs } } });
+  const pgs = [{ pgid: '1.0', num_bytes: 1 }, { pgid: '1.1', num_bytes: 2 ** 40 }];
+  const host = await FakeHost.running(t, { 'index.mjs': source }, withDocument('pg_stats pgid num_bytes', { pg_stats: pgs }));
   assert.deepEqual(await host.remote('large'), [{ pgid: '1.1', num_bytes: 2 ** 40 }]);
 });
 
@@ -42,24 +42,23 @@ test('The examples of the topic pages work in one module', async (t) => {
       ${blocks('commands', 'options', 'metrics', 'routes', 'schedules')}
       methods: {
         async store(args, mgr) { ${blocks('health-checks')} ${blockOf('cluster-data.md', 'owned/noout')} return osds; },
+        interval: (args, mgr) => mgr.options.interval,
         rows: () => table([{ name: 'rbd', stats: { stored: 7 } }]).rows,
       },
     });
     function table(pools) { ${blocks('tables')} }`;
-  const host = await createTestHost(pluginFolder(t, { 'index.mjs': source }), { documents: { osd_map: { osds: [{ osd: 1, up: 1 }] } } });
-  await host.start();
-  await new Promise(setImmediate); // serve begins after the reply to start
-  await host.advance('5m');
-  await host.runSchedule('report');
+  const host = await FakeHost.running(t, { 'index.mjs': source }, withDocument('osd_map', { osds: [{ osd: 1, up: 1 }] }));
+  await host.schedule('check');
+  await host.schedule('report');
+  await host.until(() => host.logs.length >= 2 && host.series('reports_total', ['3']));
 
   assert.equal((await host.command({ prefix: 'greet', person: 'Ada' })).stdout, 'Hello, Ada');
-  assert.equal(host.mgr.options.interval, 30);
-  assert.equal(host.metric('reports_total', { osd: 3 }), 1);
-  assert.deepEqual((await host.request('GET', '/osds/1')).json, { up: true });
-  assert.equal((await host.request('GET', '/osds/2')).status, 404);
+  assert.equal(await host.remote('interval'), 30);
+  assert.equal(host.series('reports_total', ['3']).value, 1);
+  assert.deepEqual((await host.route('GET /osds/{id}', { params: { id: '1' } })).json, { up: true });
+  assert.equal((await host.route('GET /osds/{id}', { params: { id: '2' } })).status, 404);
   assert.deepEqual(await host.remote('store'), [1, 2]);
   assert.deepEqual(await host.remote('rows'), [['rbd', 7]]);
-  assert.equal(host.health.POOL_FULL_SOON.remedy, 'Add OSDs.');
+  assert.equal(host.paramsOf('set_health_checks')[0].checks.POOL_FULL_SOON.remedy, 'Add OSDs.');
   assert.deepEqual(host.logs.map((line) => line.message), ['checking', 'report']);
-  await host.stop();
 });

@@ -2,25 +2,32 @@
 
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
-const { connect, createServer } = require('node:net');
+const { connect } = require('node:net');
 const { test } = require('node:test');
-const { defineModule } = require('../index.js');
-const { createTestHost } = require('../testing.js');
+const { FakeHost } = require('./fake-host.js');
 
-test('In the test host, listen binds the server, and reports an address that is in use', async (context) => {
-  const { mgr } = await createTestHost(defineModule({}), { manifest: { keep_ports: true } });
-  const server = createServer((socket) => socket.end('hello'));
-  context.after(() => server.close());
-  await mgr.listen(server, 'localhost', 0);
-  const { address, port } = server.address();
+test('If the host leaves it to the runner, listen binds the server, and reports an address that is in use', async (t) => {
+  const host = await FakeHost.evaluating(t, '', { answers: { listen: () => ({ id: 0, runner_binds: true }) } });
+
+  const { address, port } = await host.evaluate(async (mgr) => {
+    const { createServer } = await import('node:net');
+    const server = createServer((socket) => socket.end('hello'));
+    await mgr.listen(server, 'localhost', 0);
+    const bound = server.address();
+    await assert.rejects(mgr.listen(createServer(), bound.address, bound.port), { errno: -98 });
+    return bound;
+  });
 
   assert.equal(String(await once(connect(port, address), 'data')), 'hello');
-  await assert.rejects(mgr.listen(createServer(), address, port), { errno: -98 });
 });
 
-test('listen needs a server and the manifest field', async () => {
-  const { mgr } = await createTestHost(defineModule({}), { manifest: {} });
+test("listen needs a server, and passes on the host's refusal", async (t) => {
+  const listen = () => { throw Object.assign(new Error('keep_ports is missing'), { errno: -13 }); };
+  const host = await FakeHost.evaluating(t, '', { answers: { listen } });
 
-  await assert.rejects(mgr.listen('127.0.0.1', 0), TypeError);
-  await assert.rejects(mgr.listen(createServer(), '127.0.0.1', 0), /keep_ports/);
+  await host.evaluate(async (mgr) => {
+    const { createServer } = await import('node:net');
+    await assert.rejects(mgr.listen('127.0.0.1', 0), TypeError);
+    await assert.rejects(mgr.listen(createServer(), '127.0.0.1', 0), /keep_ports/);
+  });
 });

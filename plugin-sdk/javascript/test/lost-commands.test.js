@@ -34,6 +34,7 @@ for (const [name, definition, expected] of CASES) {
 
     const declared = await new Runner({ notify() {} }).request('initialize', { module: 'a', path: folder, options: {}, store: {} });
 
-    assert.match(declared.level_uses?.lost_commands.join('\n') ?? '', expected);
+    assert.match(declared.lost_commands?.join('\n') ?? '', expected);
+    assert.notDeepEqual(declared.lost_commands, []);
   });
 }

@@ -2,28 +2,28 @@
 
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
-const { defineModule } = require('../index.js');
-const { createTestHost } = require('../testing.js');
+const { FakeHost } = require('./fake-host.js');
 
-const PGS = [
-  { pgid: '1.0', state: 'active+clean', stat_sum: { num_bytes: 0 } },
-  { pgid: '1.1', state: 'unknown', stat_sum: { num_bytes: 0 } },
-];
+test('pgStats asks for the selected fields, and returns the rows', async (t) => {
+  const pgs = [{ pgid: '1.0', num_bytes: 0 }, { pgid: '1.1', num_bytes: null }];
+  const host = await FakeHost.evaluating(t, '', { answers: { get: () => ({ version: 1, value: { pg_stats: pgs } }) } });
 
-test('a test host returns only the selected fields, with null for those that were not reported', async () => {
-  const { mgr } = await createTestHost(defineModule({}), { documents: { pg_stats: { pg_stats: PGS } } });
-
-  assert.deepEqual(await mgr.pgStats('pgid', 'num_bytes', 'scrub_schedule'), [
-    { pgid: '1.0', num_bytes: 0, scrub_schedule: null },
-    { pgid: '1.1', num_bytes: null, scrub_schedule: null },
-  ]);
+  assert.deepEqual(await host.evaluate((mgr) => mgr.pgStats('pgid', 'num_bytes')), pgs);
+  assert.deepEqual(host.paramsOf('get'), [{ name: 'pg_stats pgid num_bytes' }]);
 });
 
-test('a wrong selection and missing statistics are errors', async () => {
-  const { mgr } = await createTestHost(defineModule({}));
+test('a wrong selection and missing statistics are errors', async (t) => {
+  const get = ({ name }) => {
+    if (name !== 'pg_stats state') {
+      throw Object.assign(new Error("no field 'stat'"), { errno: -22 });
+    }
+    return { version: 0, value: null };
+  };
+  const host = await FakeHost.evaluating(t, '', { answers: { get } });
 
-  await assert.rejects(mgr.pgStats('stat'), { errno: -22, message: /no field 'stat'/ });
-  await assert.rejects(mgr.pgStats(), { errno: -22 });
-  await assert.rejects(mgr.pgStats(['state']), TypeError);
-  await assert.rejects(mgr.pgStats('state'), { errno: -2 });
+  await host.evaluate(async (mgr) => {
+    await assert.rejects(mgr.pgStats('stat'), { errno: -22, message: /no field 'stat'/ });
+    await assert.rejects(mgr.pgStats(['state']), TypeError);
+    await assert.rejects(mgr.pgStats('state'), { errno: -2 });
+  });
 });

@@ -35,6 +35,3 @@ export async function render({ kind, secret, template }, happened, mgr) {
   }
   return body;
 }
-
-/** A file as an editor has saved it. @param {Buffer} bytes */
-export const savedText = (bytes) => bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8').trim();

@@ -2,12 +2,13 @@ import { CommandError, defineModule } from 'mgrp';
 import { describeResponse, reasonOf } from './delivery.mjs';
 import { testEvent } from './formats.mjs';
 import { firingChecks } from './health.mjs';
+import { inputText } from './input.mjs';
 import { Receiver } from './receiver.mjs';
 import { parseCertificates, parseHeaders } from './settings.mjs';
 import { StateWriter } from './state-writer.mjs';
 import { table } from './table.mjs';
 import { makeTarget, shownUrl, storedTarget } from './target.mjs';
-import { render, savedText } from './templates.mjs';
+import { render } from './templates.mjs';
 
 const TARGET = 'target/';
 const MAX_TARGETS = 32;
@@ -104,7 +105,7 @@ export function webhook({ clock, post }) {
         argHelp: ADD_HELP,
         perm: 'rw',
         async handler(args, mgr, call) {
-          const target = makeTarget(args, call.inbuf.toString('utf8').trim());
+          const target = makeTarget(args, inputText(call.inbuf));
           if (receivers.has(target.name)) {
             throw new CommandError('EEXIST', `webhook "${target.name}" already exists: remove it first with "webhook rm ${target.name}"`);
           }
@@ -149,7 +150,7 @@ export function webhook({ clock, post }) {
         argHelp: NAME_HELP,
         perm: 'rw',
         async handler({ name }, mgr, { inbuf }) {
-          const target = { ...find(name).target, template: savedText(inbuf) || undefined };
+          const target = { ...find(name).target, template: inputText(inbuf) || undefined };
           const example = target.template && await render(target, testEvent(clock.now()), mgr).catch((error) => {
             throw new CommandError('EINVAL', error.message);
           });
@@ -162,7 +163,7 @@ export function webhook({ clock, post }) {
         argHelp: NAME_HELP,
         perm: 'rw',
         async handler({ name }, mgr, { inbuf }) {
-          const headers = parseHeaders(savedText(inbuf));
+          const headers = parseHeaders(inputText(inbuf));
           await update(name, { headers }, mgr);
           return `webhook ${name}: ${headers ? `headers set: ${Object.keys(headers).join(', ')}` : 'custom headers removed'}\n`;
         },
@@ -172,7 +173,7 @@ export function webhook({ clock, post }) {
         argHelp: NAME_HELP,
         perm: 'rw',
         async handler({ name }, mgr, { inbuf }) {
-          const ca = parseCertificates(savedText(inbuf));
+          const ca = parseCertificates(inputText(inbuf));
           await update(name, { ca }, mgr);
           return `webhook ${name}: ${ca ? 'custom CA set' : 'trusts the default CAs'}\n`;
         },

@@ -106,3 +106,26 @@ test('Only the start of an endless response body is read', async (t) => {
   receiver.answers.push({ reply: 'ok '.repeat(100_000), endless: true });
   assert.match((await host.set('test', 'ops')).stdout, /200 OK after 0 ms: (ok ){100}\.\.\.\n$/);
 });
+
+for (const [name, encoding, mark] of [['UTF-8', 'utf8', ''], ['UTF-8 with a mark', 'utf8', '\uFEFF'], ['UTF-16', 'utf16le', '\uFEFF']]) {
+  test(`A secret and a template are read from ${name}`, async (t) => {
+    const host = await start(t);
+    await host.add('ops', 'http://127.0.0.1:1/', plain, Buffer.from(`${mark}clé\r\n`, encoding));
+    await host.set('template', 'ops', Buffer.from(`${mark}"café"\r\n`, encoding));
+
+    const { secret, template } = JSON.parse(host.store['target/ops']);
+    assert.deepEqual([secret, template], ['clé', '"café"']);
+  });
+}
+
+test('A file in another encoding is refused, and nothing is stored', async (t) => {
+  const host = await start(t);
+  const utf16 = (text) => Buffer.from(text, 'utf16le');
+  const files = [Buffer.from('clé', 'latin1'), utf16('\uFEFFkey').swap16(), utf16('\uFEFFkey').subarray(0, -1)];
+  for (const file of files) {
+    const { retval, stderr } = await host.add('ops', 'http://127.0.0.1:1/', plain, file);
+    assert.equal(retval, -22);
+    assert.match(stderr, /save it as UTF-8/);
+  }
+  assert.deepEqual(host.store, {});
+});

@@ -1,14 +1,13 @@
 // What the tests of this plugin need: the SDK in reach, a clock that they move, and a receiver that is a real server.
 import '../../../plugin-sdk/javascript/register.mjs';
 import http from 'node:http';
+import { FakeHost } from './fake-host.mjs';
 
 const { webhook } = await import('../lib/webhook.mjs');
 const { post } = await import('../lib/post.mjs');
-const { createTestHost } = await import('mgrp/testing');
-const { Mgr } = await import('../../../plugin-sdk/javascript/lib/mgr.js');
 
 const LIMIT_MS = 60_000;
-export const FSID = '00000000-0000-0000-0000-000000000000';
+export { FSID } from './fake-host.mjs';
 
 /** Waits until a change makes the condition true; fails when that takes too long. */
 class Changes {
@@ -135,20 +134,18 @@ export const entry = (priority, message) => ({
   name: 'mon.a', rank: 'mon.0', addrs: { addrvec: [] }, stamp: '2026-11-22T06:50:15.662935+0000', seq: 181, channel: 'cluster', priority, message,
 });
 
-// The test host has no Scriban, so a template yields its own input. WebhookTests.cs covers the real templates.
-Mgr.prototype.renderTemplate = async (template, values) => JSON.stringify(values);
-
 /** The module at work, with the given store and environment variables. */
 export async function start(t, { clock = new ManualClock(), store = {}, options = {}, checks = {}, env = {} } = {}) {
   const definition = webhook({ clock, post: (target, body, settings) => post(target, body, { ...settings, env }) });
-  const host = await createTestHost(definition, { name: 'webhook', store, options, documents: { health: health(checks) } });
+  const host = new FakeHost(definition);
+  host.setDocument('health', health(checks));
   host.clock = clock;
   host.add = (name, url, more = {}, inbuf = '') => host.command({ prefix: 'webhook add', name, url, ...more }, { inbuf });
   host.ls = async () => JSON.parse((await host.command({ prefix: 'webhook ls', format: 'json' })).stdout);
   host.set = (what, name, inbuf = '') => host.command({ prefix: `webhook ${what}`, name }, { inbuf });
   host.healthIs = (now) => host.notify('health', { document: health(now) });
   host.logged = (priority, message) => host.notify('clog', { id: entry(priority, message) });
-  await host.start();
+  await host.start(store, options);
   await clock.pausing(60_000); // serve has begun: it waits for the next time to send alerts again.
   t.after(() => host.stop());
   return host;

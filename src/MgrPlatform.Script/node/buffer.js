@@ -85,8 +85,13 @@ module.exports = {
   },
   TextDecoder: class {
     #rest = new Bytes(0);
+    #hasBegun = false;
 
-    constructor(encoding = 'utf-8') { this.encoding = encoding; }
+    constructor(encoding = 'utf-8', { fatal = false, ignoreBOM = false } = {}) {
+      this.encoding = encoding;
+      this.fatal = fatal;
+      this.ignoreBOM = ignoreBOM;
+    }
 
     /** With `stream` the beginning of a UTF-8 character waits for its end. */
     decode(value = new Bytes(0), { stream = false } = {}) {
@@ -94,7 +99,13 @@ module.exports = {
       const last = bytes.findLastIndex((/** @type {number} */ byte) => (byte & 0xc0) !== 0x80);
       const end = stream && last >= 0 && bytes.length - last < Math.clz32(~bytes[last] << 24) ? last : bytes.length;
       this.#rest = bytes.subarray(end);
-      return bytes.toString(this.encoding, 0, end);
+      const text = bytes.toString(this.encoding, 0, end);
+      const skipsMark = !this.#hasBegun && !this.ignoreBOM && text.startsWith('\uFEFF');
+      this.#hasBegun = stream && (this.#hasBegun || text !== '');
+      if (this.fatal && !Bytes.from(text, this.encoding).equals(bytes.subarray(0, end))) {
+        throw new TypeError(`the data is not valid ${this.encoding}`);
+      }
+      return skipsMark ? text.slice(1) : text;
     }
   },
 };

@@ -10,7 +10,7 @@ class Incoming extends EventEmitter {
 
   /** @param {string} encoding */
   setEncoding(encoding) {
-    this.#decoder = new TextDecoder(encoding);
+    this.#decoder = new TextDecoder(encoding, { ignoreBOM: true });
     return this;
   }
 

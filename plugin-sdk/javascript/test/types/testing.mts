@@ -1,8 +1,7 @@
-import { createTestHost } from 'mgrp/testing';
-import hello, { Counting } from './module.mjs';
+import { Cluster, ClusterError } from 'mgrp/testing';
 
-const host = await createTestHost(hello, { documents: { osd_map: { epoch: 1 } }, onCommand: () => ({ retval: 0, stdout: '', stderr: '' }) });
-const answer = await host.command({ prefix: 'hello', person: 'you' }, { session: 3 });
-const text: string = answer.stdout;
-await (await createTestHost(Counting, { name: 'counting' })).stop();
-export { text };
+const cluster = await Cluster.start(new URL('.', import.meta.url), { osds: 6, options: { place: 'moon' } });
+const text: string = await cluster.ceph('hello you');
+const errno: number = await cluster.failOsd(9).then(() => 0, (error) => (error instanceof ClusterError ? error.errno : 5));
+await cluster.close();
+export { errno, text };

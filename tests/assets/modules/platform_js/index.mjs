@@ -25,6 +25,14 @@ const probes = {
     const decoder = new TextDecoder();
     return [...new TextEncoder().encode('a€😀')].map((byte) => decoder.decode(Uint8Array.of(byte), { stream: true }));
   },
+  marks: () => ['utf-8', 'utf-16le'].flatMap((encoding) => [false, true].map((ignoreBOM) =>
+    new TextDecoder(encoding, { fatal: true, ignoreBOM }).decode(Buffer.from('\uFEFF\uFEFFä\uFFFD', encoding)))),
+  streamedMark() {
+    const decoder = new TextDecoder();
+    return [...Buffer.from('\uFEFFa\uFEFF')].map((byte) => decoder.decode(Uint8Array.of(byte), { stream: true }));
+  },
+  invalidText: () => Promise.all(['utf-8', 'utf-16le'].map(async (encoding) =>
+    new TextDecoder(encoding, { fatal: true }).decode(Uint8Array.of(0xe4))).map((decoded) => decoded.catch((error) => error.name))),
   path: () => PATHS.map((one) => [path.normalize(one), path.dirname(one), path.extname(one), path.relative('/a/x', `/${one}`)]),
   url() {
     const url = new URL('../b c?x=1&y=a+b%26#h', 'HTTPS://me:p%40ss@[::1]:443/a/a/');
