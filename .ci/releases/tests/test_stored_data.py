@@ -21,6 +21,7 @@ STORED_VALUES = {
     'replay_cs': '["plain text","30.00:00:00",["owner"],null] 200',
 }
 OPTIONS = '[120,1024,"example-token"] 200'
+RECORDED_OSD = {'up': 1, 'store': 'memstore', 'host': 'node-002', 'verdict': 'unsafe'}
 JOB_MESSAGES = ['replay_cs: resumed with 30.00:00:00', 'replay_js: resumed with 1', 'replay_py: resumed with 1']
 
 
@@ -46,7 +47,7 @@ class StoredDataTests(unittest.TestCase):
                 with self.subTest(version):
                     check.result()
 
-    def check_release(self, mgrp: Path, release: Path, new_packages: Path) -> None:
+    def check_release(self, mgrp: Path, release: Path, author: Path) -> None:
         refused = REFUSED.get(release.name, [])
         installed = [package.name.partition('-')[0] for package in release.glob('replay_*.mgrp')]
         with cluster.start(mgrp) as dev:
@@ -61,10 +62,11 @@ class StoredDataTests(unittest.TestCase):
                     self.check_values(dev, module)
 
             for module in MODULES:
-                dev.require(f'ceph module upgrade {module} --grant --watch-seconds 0 -i {new_packages}/{module}-2.0.0.mgrp')
+                dev.require(f'ceph module upgrade {module} --grant --watch-seconds 0 -i {author}/{module}-2.0.0.mgrp')
                 self.check_values(dev, module)
             self.check_schedules_and_jobs(dev)
-            self.check_files(dev)
+            self.check_recording(dev, author / 'sources/replay_py')
+            dev.require("says 'Name: *spool' mgrp module show spool-1.0.0.mgrp")
 
     def check_export(self, dev: cluster.Cluster, release: Path, module: str) -> None:
         expected = stored_keys(release, module)
@@ -80,7 +82,7 @@ class StoredDataTests(unittest.TestCase):
         dev.require("each 'module job resume @ count/a'; soon jobs_are 'done'")
         self.assertEqual(JOB_MESSAGES, dev.require(r"""send 'module job ls' | jq -r '.[] | "\(.module): \(.message)"'"""))
 
-    def check_files(self, dev: cluster.Cluster) -> None:
-        """The release's recording, and its package that is not installed."""
-        self.assertEqual(['0', '1', '2'], dev.require('mgrp ceph --from recording.snapshot osd ls'))
-        dev.require("says 'spool.*1[.]0[.]0' mgrp module show spool-1.0.0.mgrp")
+    def check_recording(self, dev: cluster.Cluster, module: Path) -> None:
+        request = json.dumps({'call': 'request', 'method': 'GET', 'path': '/osds/1'})
+        _, reply = dev.require(f"mgrp module test-cluster {module} --from recording.snapshot <<< '{request}'")
+        self.assertEqual(RECORDED_OSD, json.loads(json.loads(reply)['result']['text']))

@@ -18,7 +18,7 @@ ceph osd pool create pool2 1
 ceph osd pool set pool1 size 2
 ceph auth get-or-create client.kept mon 'allow r' > kept.keyring
 ceph config set osd osd_max_backfills 7
-for number in {1..20}; do echo "config-key set n/$number $number"; done | ceph
+for number in {1..20}; do echo "config-key set n/$number $number"; done | ceph 2> /dev/null
 contents > expected
 says '"n/20":"20"' cat expected
 for name in a b c; do stop $name; done
