@@ -12,7 +12,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Dict, List, Optional
 
-import levels
 import pg_fields
 import protocol_dotnet
 import protocol_host
@@ -176,7 +175,6 @@ def generate() -> Dict[Path, str]:
         SDK / "python/mgrp_runtime/document_types.py": python_file(records),
         SDK / "javascript/documents.d.ts": typescript_file(records),
         DOTNET / "Documents/Generated/PublicAPI.Unshipped.txt": unshipped([line for record in records for line in public_api(record)]),
-        **levels.generate(),
         **pg_fields.generate(),
         **protocol_dotnet.generate(),
         **protocol_host.generate(),

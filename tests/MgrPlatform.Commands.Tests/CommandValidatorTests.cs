@@ -37,19 +37,16 @@ public sealed class CommandValidatorTests
     [InlineData("""{"prefix":"osd reweight","id":0,"weight":1.1}""", false)]
     [InlineData("""{"prefix":"osd pool create","pool":"a","pg_num":-1}""", false)]
     [InlineData("""{"prefix":"osd reweight","id":0,"weight":1}""", true)]
-    [InlineData("""{"prefix":"log last","num":1,"level":"warning"}""", true)]
-    public void The_first_level_refuses_a_number_outside_its_range(string json, bool isSent)
+    public void A_number_outside_its_range_is_refused(string json, bool isSent)
     {
         var command = JsonNode.Parse(json)!.AsObject();
         var row = CephCommandTable.Find(CephCommandTable.Cluster, $"{command["prefix"]}")!;
 
-        Assert.All([ArgumentChecks.Ranges, ArgumentChecks.Types], checks => Assert.Equal(
-            isSent,
-            new CommandValidator(row.Signature.Arguments, row.Exceptions) { Checks = checks }.Validate(command, false, out _) is not null));
+        Assert.Equal(isSent, new CommandValidator(row.Signature.Arguments, row.Exceptions).Validate(command, false, out _) is not null);
     }
 
     [Theory]
-    [InlineData(ArgumentChecks.Types)]
+    [InlineData(ArgumentChecks.All)]
     [InlineData(ArgumentChecks.Values)]
     public void An_empty_list_cannot_erase_the_capabilities_of_a_key(ArgumentChecks checks)
     {

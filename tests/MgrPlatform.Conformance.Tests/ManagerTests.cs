@@ -164,7 +164,6 @@ public sealed class ManagerTests : IDisposable
 
         var manifest = JsonNode.Parse(Manifest)!;
         manifest["language"] = language;
-        manifest["level"] = Levels.Newest;
         manifest["isolation"] = isolation;
         File.WriteAllText(Path.Combine(plugin, "plugin.json"), manifest.ToJsonString());
         return plugin;

@@ -44,18 +44,9 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
 {
     public const string OptionName = "limit";
 
-    public const string ImmediateLevel = "0.7";
-    public const string DeferringLevel = "0.8";
-    public const string ExclusiveLevel = "0.9";
-
     public string Standby { get; init; } = "cold";
 
-    public string Level { get; init; } = ExclusiveLevel;
-
     public int StoreVersion { get; init; } = 1;
-
-    /// <summary>Whether the manifest has the field <c>store_version</c>.</summary>
-    public bool HasStoreVersion { get; init; }
 
     public Migration Migration { get; init; }
 
@@ -80,14 +71,6 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
 
     public bool NeedsDisk => Has(Traits.Package | Traits.WritesFileWhileLoading | Traits.WritesFileInServe);
 
-    public bool HasReleasedLevel => Level != ExclusiveLevel;
-
-    /// <summary>As in mgrp 0.7, the commands of its constructor are sent while the old run still runs.</summary>
-    public bool MayOverlapWhileLoading => HasReleasedLevel && !HasStoreVersion;
-
-    /// <summary>As in mgrp 0.8, the writes of its constructor return at once, and are stored after the old run has exited.</summary>
-    public bool DefersWrites => Level == DeferringLevel || (HasReleasedLevel && HasStoreVersion);
-
     /// <summary>Its migration step also changes the cluster, which no copy of the store undoes.</summary>
     public bool SendsWhileMigrating => Has(Traits.MigratesStore) && Version % 3 == 0;
 
@@ -100,14 +83,11 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
     {
         var migrates = Has(Traits.MigratesStore) && world.OneIn(2);
         var storeVersion = StoreVersion + (migrates ? 1 : 0);
-        var hasStoreVersion = storeVersion > 1 || world.OneIn(3);
         var version = world.Versions.Count + 1;
         return new Code(Name, Traits, version)
         {
             Standby = Has(Traits.ChangesStandbyMode) ? world.AnyOf("warm", "warm", "cold", "serve") : Standby,
-            Level = world.AnyOf(ImmediateLevel, DeferringLevel, ExclusiveLevel, ExclusiveLevel),
             StoreVersion = storeVersion,
-            HasStoreVersion = hasStoreVersion,
             Migration = migrates && world.OneIn(4) ? Migration.IsSlow : Migration.Works,
             WritesWhileLoading = Has(Traits.MayWriteWhileLoading) && world.OneIn(2),
             Jobs = Has(Traits.HasWork) ? world.AnyOf("old", "old new", "new").Split(' ') : [],
@@ -158,17 +138,12 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
             ["name"] = Name,
             ["version"] = $"{Version}",
             ["language"] = "javascript",
-            ["level"] = Level,
+            ["store_version"] = StoreVersion,
             ["standby"] = Standby,
             ["keep_ports"] = KeepsPorts,
             ["capabilities"] = capabilities,
             ["limits"] = new JsonObject { ["concurrency"] = 1 },
         };
-        if (HasStoreVersion)
-        {
-            manifest["store_version"] = StoreVersion;
-        }
-
         return JsonSerializer.SerializeToUtf8Bytes(manifest);
     }
 }

@@ -40,14 +40,8 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
     }
 
     /// <summary>A run has started its work, or the host has passed one of its changes on. The monitors refuse a replaced term.</summary>
-    public void Acted(SimulatedRunner run, bool isWrite = false)
+    public void Acted(SimulatedRunner run)
     {
-        if (run.IsLoading && run.Code.MayOverlapWhileLoading && !(isWrite && run.Code.DefersWrites))
-        {
-            Count("changes of constructors at a released level");
-            return;
-        }
-
         var others = world.Runners.Where(other => other != run && other.Term == run.Term && other.Code.Name == run.Code.Name);
         var rival = others.FirstOrDefault(other => other.HasStarted || (other.HasActed && other.Id > run.Id));
         Require(rival is null, run.IsLoading ? "a constructor acts while another run does" : "two runs act at once", $"{run} and {rival}");
@@ -57,7 +51,6 @@ internal sealed partial class History(World world, SortedDictionary<string, int>
     public void Started(SimulatedRunner run)
     {
         Acted(run);
-        Require(run.DeferredWrites.IsSubsetOf(run.StoredWrites), "a run starts without the writes of its constructor", run);
         var name = run.Code.Name;
         var unfenced = run.Term.Clients.FirstOrDefault(other => other.Code.Name == name && other.HasStarted);
         Require(unfenced is null, "a run starts before its predecessor is blocklisted", run);

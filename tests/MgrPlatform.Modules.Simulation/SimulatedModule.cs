@@ -233,8 +233,8 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             await ConvertAsync();
         }
 
-        // From level 0.9, a write before the migration is an error.
-        if (Code.WritesWhileLoading && (Code.HasReleasedLevel || !world.Upgrades.IsMigrationDue(Code)))
+        // A write before the migration is an error.
+        if (Code.WritesWhileLoading && !world.Upgrades.IsMigrationDue(Code))
         {
             await WriteAsync("loaded", Code.Version);
             world.History.Count("writes of constructors");

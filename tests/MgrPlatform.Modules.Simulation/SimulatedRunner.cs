@@ -47,8 +47,6 @@ internal sealed class SimulatedRunner : IRunner
     public HashSet<(string Key, string? Value)> StoredWrites { get; } = [];
 
     /// <summary>The writes of its constructor that have returned without being stored yet.</summary>
-    public HashSet<(string Key, string? Value)> DeferredWrites { get; } = [];
-
     public bool IsMigrating { get; set; }
 
     /// <summary>Its migration step has returned, which the host may or may not have recorded yet.</summary>
@@ -86,9 +84,6 @@ internal sealed class SimulatedRunner : IRunner
     public async Task WriteAsync(string key, string? value)
     {
         var write = (Key: StoreKey.Of(Code.Name, key), Value: value, Run: this);
-
-        // Released modules rely on this: the host discards a default that the migration would take for converted data.
-        var isDiscarded = IsLoading && Code.HasReleasedLevel && _world.Upgrades.IsMigrationDue(Code);
         Term.RequestedWrites.Add(write);
         StoredWrites.Remove((write.Key, value));
         try
@@ -101,15 +96,7 @@ internal sealed class SimulatedRunner : IRunner
             throw;
         }
 
-        var isStored = StoredWrites.Contains((write.Key, value));
-        if (IsLoading && Code.DefersWrites && !isStored && !isDiscarded)
-        {
-            _world.History.Count("deferred writes");
-            DeferredWrites.Add((write.Key, value));
-            return;
-        }
-
-        _world.History.Require(isStored != isDiscarded, "a write returns that is not stored", $"{key} of {this}");
+        _world.History.Require(StoredWrites.Contains((write.Key, value)), "a write returns that is not stored", $"{key} of {this}");
     }
 
     public async Task<RpcReply> CallHostAsync(string method, object parameters)

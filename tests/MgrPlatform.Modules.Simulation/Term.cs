@@ -145,7 +145,7 @@ internal sealed partial class Term(World world, Manager manager) : IModuleBacken
         if (run is not null)
         {
             RequestedWrites.RemoveAt(index);
-            world.History.Acted(run, isWrite: true);
+            world.History.Acted(run);
         }
         else
         {

@@ -156,11 +156,6 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
             notes.Add($"warning: this code has store_version {readable}, and starts on unconverted data of version {stored}");
         }
 
-        if (((string?)preview["level"]?["from"], (string?)preview["level"]?["to"]) is ({ } before, { } after) && before != after)
-        {
-            notes.Add($"note: the module's level changes from {before} to {after}");
-        }
-
         return notes;
     }
 

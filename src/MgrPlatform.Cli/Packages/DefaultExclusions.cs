@@ -5,8 +5,7 @@ using MgrPlatform.Modules.Packages;
 namespace MgrPlatform.Cli.Packages;
 
 /// <summary>Decides which of the author's files stay out of a package although no pattern excludes them, and names them.</summary>
-/// <param name="allowedKeys">Paths in the package that may contain a key.</param>
-internal sealed partial class DefaultExclusions(Plugin plugin, IgnoreFile ignored, IReadOnlyList<string> allowedKeys)
+internal sealed partial class DefaultExclusions(IgnoreFile ignored)
 {
     private readonly SortedSet<string> _leftOut = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _doubtful = new(StringComparer.Ordinal);
@@ -26,11 +25,6 @@ internal sealed partial class DefaultExclusions(Plugin plugin, IgnoreFile ignore
                 _doubtful.Add(entry.IsDirectory ? path + "/" : path);
             }
 
-            return false;
-        }
-
-        if (entry.IsLeftover && plugin.Manifest?.Level == "0.6" && CanPack(path, entry))
-        {
             return false;
         }
 
@@ -57,7 +51,7 @@ internal sealed partial class DefaultExclusions(Plugin plugin, IgnoreFile ignore
         }
     }
 
-    /// <summary>Every release has packed such files, and a module may read one, so they are only named.</summary>
+    /// <summary>A module may read such a file, so they are only named.</summary>
     [GeneratedRegex(@"(\.(old|backup|bak[0-9]*|orig|log)|^logs|^backups)$", RegexOptions.IgnoreCase)]
     private static partial Regex LikeLeftover();
 
@@ -66,17 +60,4 @@ internal sealed partial class DefaultExclusions(Plugin plugin, IgnoreFile ignore
         entry.Name is IgnoreFile.Name or ".sdk" or ".vscode" or ".idea" or ".venv" or "__pycache__" or ".pytest_cache" or ".mypy_cache"
         || entry.Name.StartsWith(".git", StringComparison.Ordinal)
         || Path.GetExtension(entry.Name) == PackageContents.Extension;
-
-    /// <summary>A backup of a keyring must not fail a build that passed with mgrp 0.7, which left it out.</summary>
-    private bool CanPack(string path, FolderEntry entry)
-    {
-        try
-        {
-            return entry.RealPath is { } file && (allowedKeys.Contains(path) || SecretScanner.Find(file) is null);
-        }
-        catch (UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
 }

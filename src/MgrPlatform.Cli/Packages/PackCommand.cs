@@ -1,6 +1,5 @@
 using System.CommandLine;
 using MgrPlatform.Cli.Plugins;
-using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 
@@ -78,14 +77,14 @@ internal sealed class PackCommand
         }
 
         var found = await files.CollectAsync(_start.Run.PythonOf(parsed), cancellationToken);
-        LoadReport.Print(plugin.Name, new LoadResult(Problem: null) { Notes = [.. files.Warnings, .. LevelAdvice.FindMissing(plugin)] });
+        LoadReport.Print(plugin.Name, new LoadResult(Problem: null) { Notes = [.. files.Warnings] });
         files.RefuseSecrets();
 
         // An earlier package of this version is replaced only by one that loads.
         var package = PackageWriter.Write(files.Packed, found, files.Scratch);
         if (isChecked)
         {
-            await PackageLoadCheck.RunAsync(package, plugin.Level, _start.ClusterFor(parsed, plugin), given, cancellationToken);
+            await PackageLoadCheck.RunAsync(package, _start.ClusterFor(parsed, plugin), given, cancellationToken);
         }
 
         var folder = parsed.GetRequiredValue(_folder);

@@ -9,10 +9,8 @@ namespace MgrPlatform.Cli.Packages;
 /// <summary>Loads a new package on a temporary cluster, as <c>ceph module install</c> will. The module is not started.</summary>
 internal static class PackageLoadCheck
 {
-    /// <param name="level">The level of the source, which can be later than the one that the package records.</param>
     /// <exception cref="CommandLineException">The package does not load.</exception>
-    public static async Task RunAsync(
-        string package, ModuleLevel level, DevOptions options, GivenOption[] given, CancellationToken cancellationToken)
+    public static async Task RunAsync(string package, DevOptions options, GivenOption[] given, CancellationToken cancellationToken)
     {
         using var unpacked = new UnpackedPackage(package, cancellationToken);
         var plugin = unpacked.Plugin;
@@ -30,8 +28,6 @@ internal static class PackageLoadCheck
             var host = SinglePlugin.HostOf(cluster);
             await GivenOption.ApplyAllAsync(given, host, plugin.Name, cancellationToken);
             var result = await host.DescribeAsync(plugin.Name, cancellationToken);
-            result = plugin.Level.Has(LevelRule.StrictChecks) ? result : result.ForLenientPack();
-            result = level.Has(LevelRule.LostCommands) ? result.WithLostCommandsAsErrors() : result;
 
             // The manifest's notes were printed before the build.
             RefuseErrors(plugin, result with { Notes = result.Notes.RemoveRange(inspected.Notes) });

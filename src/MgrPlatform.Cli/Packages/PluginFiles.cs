@@ -43,7 +43,7 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         else
         {
             await RunBuildScriptAsync(cancellationToken);
-            var defaults = new DefaultExclusions(plugin, ignored, AllowedKeys);
+            var defaults = new DefaultExclusions(ignored);
             _files.Add(plugin.Folder, "", (path, entry) => path is PythonLibraries.Folder or NodePackage.Modules
                 || ignored.Excludes(path, entry.IsDirectory) || defaults.Excludes(path, entry));
             await AddPythonLibrariesAsync(python, ignored, cancellationToken);
@@ -51,7 +51,7 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
             Warnings.AddRange(defaults.Warnings());
         }
 
-        _files.Sources[PluginManifest.FileName] = AddRecords(manifest, isNewBuild: project is not null);
+        _files.Sources[PluginManifest.FileName] = AddRecords(manifest);
         return _files.Sources;
     }
 
@@ -112,20 +112,12 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
     }
 
     /// <returns>The path of the manifest that goes into the package.</returns>
-    private string AddRecords(string manifest, bool isNewBuild)
+    private string AddRecords(string manifest)
     {
-        // An inferred level is not recorded, so that the package keeps the level of the code that it replaces.
-        var hasLevel = plugin.Manifest?.Level is not null || plugin.IsPartOfCeph;
         var assembly = plugin.Manifest is { Language: PluginLanguage.DotNet } dotNet ? dotNet.Assembly : null;
         var sdk = assembly is not null && _files.Sources.TryGetValue(InPackage(assembly), out var file) ? NeededSdk.Of(file) : null;
-        if (!hasLevel && sdk is null)
-        {
-            return manifest;
-        }
-
         var packed = Path.Combine(Scratch, "packed.json");
-        (string, string)? level = hasLevel ? plugin.Level.PackedField(plugin.Language, isNewBuild) : null;
-        PackedManifest.Write(manifest, level, plugin.Level.MustEndManifest, sdk, packed);
+        PackedManifest.Write(plugin, manifest, sdk, packed);
         return packed;
 
         // An entry can be spelled like ./hello.dll.
@@ -146,10 +138,7 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
 
     private async Task PublishAsync(string project, IgnoreFile ignored, CancellationToken cancellationToken)
     {
-        var build = new ProjectBuild(project, Path.Combine(Scratch, "build"), Publishes: true)
-        {
-            KeepsProjectDefaults = !plugin.Level.Has(LevelRule.PublishedFiles),
-        };
+        var build = new ProjectBuild(project, Path.Combine(Scratch, "build"));
         var command = build.Prepare("dotnet", SdkDirectory.Of("dotnet"));
 
         // The compiler writes paths into its output, so another checkout would give other bytes. PathMap escapes by doubling.
@@ -161,7 +150,7 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
             throw Failure(mistake);
         }
 
-        _files.Add(build.Output, "", (path, entry) => build.LeavesOut(ignored, path, entry.IsDirectory));
+        _files.Add(build.Output, "", (path, entry) => ProjectBuild.LeavesOut(ignored, path, entry.IsDirectory));
         Warnings.AddRange(build.FindUnshippedFiles(ignored) is { } warning ? [warning] : []);
     }
 

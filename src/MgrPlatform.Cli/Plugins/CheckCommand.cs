@@ -190,8 +190,7 @@ internal static class CheckCommand
         var advice = JintAdvice.For(plugin, computes: status.CpuPercent > HighCpuPercent)
             .Concat(ForeignExtensions.FindWarnings(plugin, host.Options))
             .Append(host.FindSandboxWarning(plugin.Name));
-        var dropped = remarks.Where(static line => line.StartsWith(LevelAdvice.DroppedWrite, StringComparison.Ordinal)).Distinct();
-        result = result with { Notes = [.. result.Notes, .. advice.OfType<string>(), .. dropped, .. FindShadowed(plugin, commands)] };
+        result = result with { Notes = [.. result.Notes, .. advice.OfType<string>(), .. FindShadowed(plugin, commands)] };
 
         List<string> problems = [.. remarks.Except(result.Errors).Except(result.Notes)];
         if (host.Options.Offline is { } offline && problems.Count == 0 && result.Errors.IsEmpty)
@@ -202,18 +201,11 @@ internal static class CheckCommand
             problems.AddRange(trial.Problems);
         }
 
-        var moduleLevel = result.Declarations.Level ?? plugin.Level;
-        var uses = result.Declarations.LevelUses;
         foreach (var (level, text) in unknownMembers)
         {
-            if (level >= LogLevel.Warning && moduleLevel.Has(LevelRule.StrictChecks))
+            if (level >= LogLevel.Warning)
             {
                 problems.Add(text);
-            }
-            else if (level >= LogLevel.Warning)
-            {
-                result = result with { Notes = result.Notes.Add(text) };
-                uses = uses.Add(new LevelUse(LevelRule.StrictChecks, "misspelled members"));
             }
             else
             {
@@ -227,7 +219,6 @@ internal static class CheckCommand
             output.WriteLine($"  note     the migration step never runs, because {PluginManifest.FileName} has no store_version above 1");
         }
 
-        PrintLevel(plugin, moduleLevel, uses, output);
         return (result, problems);
     }
 
@@ -238,19 +229,6 @@ internal static class CheckCommand
         where !plugin.IsCephPlugin && argument.Name is "name" or "id" or "user" or "cluster"
         select $"the command '{command.Prefix}' has the argument '{argument.Name}', "
             + $"but the ceph CLI takes --{argument.Name} for itself; rename the argument";
-
-    private static void PrintLevel(Plugin plugin, ModuleLevel level, IEnumerable<LevelUse> uses, TextWriter output)
-    {
-        if (plugin.Manifest is null || plugin.Manifest.Level == ModuleLevel.Newest)
-        {
-            return;
-        }
-
-        var changes = LevelAdvice.DescribeRaise(plugin, level, uses).ToList();
-        var effect = changes.Count == 0 ? "nothing that this check can find" : "the following";
-        output.WriteLine($"  level    {level.Name} ({level.Reason}); \"level\": \"{ModuleLevel.Newest}\" would change {effect}");
-        changes.ForEach(change => output.WriteLine($"  level    {change}"));
-    }
 
     /// <summary>On a busy machine, serve may still be waiting for a CPU. A module that keeps computing is not waited for long.</summary>
     private static async Task WhenIdleAsync(LocalCluster cluster, Plugin plugin, CancellationToken cancellationToken)

@@ -10,7 +10,7 @@ internal sealed record CheckOutcome(Plugin Plugin, LoadResult Result, List<strin
     /// <summary>Writes the warnings and the problems to stderr, and returns the exit code.</summary>
     public int Report()
     {
-        LoadReport.Print(Plugin.Name, Result with { Notes = [.. Result.Notes, .. LevelAdvice.FindMissing(Plugin)] });
+        LoadReport.Print(Plugin.Name, Result);
         foreach (var problem in Problems)
         {
             Console.Error.WriteLine($"mgrp: {Plugin.Name}: {problem}");

@@ -70,7 +70,6 @@ internal static class ModuleDevCommand
         Plugin plugin, DevOptions options, StartState given, LiveDevSession? live, CancellationToken cancellationToken)
     {
         SinglePlugin.Inspect(live is null ? plugin : PluginCatalog.Read(plugin.Folder, PluginOrigin.Explicit));
-        LoadReport.Print(plugin.Name, new LoadResult(Problem: null) { Notes = [.. LevelAdvice.FindMissing(plugin)] });
         var terminal = new DevTerminal(TimeProvider.System);
         using var stopping = cancellationToken.Register(() => terminal.Print("Stopping. Press Ctrl-C again to exit without waiting."));
         try

@@ -95,7 +95,7 @@ internal static partial class PluginScaffold
     {
         var className = Pascal(name);
         var context = new TemplateContext { StrictVariables = true };
-        context.PushGlobal(new ScriptObject { ["name"] = name, ["class"] = className, ["level"] = ModuleLevel.Newest });
+        context.PushGlobal(new ScriptObject { ["name"] = name, ["class"] = className });
         var written = ImmutableArray.CreateBuilder<string>();
         foreach (var (resource, path) in Templates(language == "csharp" ? "dotnet" : language))
         {

@@ -13,9 +13,6 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
     /// <summary>Daemons accept more values than they declare, and a sender may rely on that.</summary>
     public ArgumentChecks Checks { get; init; } = ArgumentChecks.All;
 
-    /// <summary>Leaves out <see cref="ArgumentChecks.Ranges"/>, unless <see cref="ArgumentChecks.Values"/> applies.</summary>
-    public bool SkipsRanges { get; init; }
-
     /// <param name="error">Names the argument. It never quotes a value, which may be a secret.</param>
     /// <returns>A copy with the JSON types that the target expects and without null arguments, or null with an error.</returns>
     public JsonObject? Validate(JsonObject command, bool hasInput, out string error)
@@ -43,7 +40,7 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
 
             var value = argument is null ? CopyUndeclared(given) : Convert(argument, given);
 
-            if (value is null && MustBeValid(name, argument, given))
+            if (value is null && MustBeValid(name, given))
             {
                 return Refuse(command, name, $"must be {Describe(argument, given)}", out error);
             }
@@ -65,10 +62,9 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
         return null;
     }
 
-    private bool MustBeValid(string name, ArgumentDeclaration? argument, JsonNode given) =>
-        Checks >= ArgumentChecks.Types
-        || (argument?.Range is not null && Convert(argument with { Range = null }, given) is not null)
-        || (given is not JsonValue && exceptions.NotNull.Contains(name)); // A daemon may treat a list that it cannot read as absent.
+    /// <summary>A daemon may treat a list that it cannot read as absent.</summary>
+    private bool MustBeValid(string name, JsonNode given) =>
+        Checks >= ArgumentChecks.Values || (given is not JsonValue && exceptions.NotNull.Contains(name));
 
     private bool IsHarmfullyEmpty(string name, JsonNode? given) => given switch
     {
@@ -91,9 +87,8 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
         }
 
         // An unchecked value still gets its JSON type.
-        var checksRange = Checks >= ArgumentChecks.Ranges && !SkipsRanges && !exceptions.Unchecked.Contains(name);
         return declared.Type is ArgumentType.Int or ArgumentType.Float or ArgumentType.Bool or ArgumentType.OsdName or ArgumentType.Pgid
-            ? declared with { Range = checksRange ? declared.Range : null }
+            ? declared with { Range = null }
             : declared with { Type = ArgumentType.String, GoodCharacters = null, Range = null };
     }
 

@@ -50,7 +50,7 @@ public sealed partial class MessageShape
         ["import_state.result"] = [],
         ["initialize.result"] = ["commands", "options", "schedules", "jobs", "metrics", "routes", "notify_types", "can_run",
             "can_run_reason", "runs_anyway", "serve", "exports_state", "imports_state", "migrates_store", "warnings", "notes",
-            "level_uses"],
+            "lost_commands"],
         ["initialize.result.commands"] = ["unknown_properties", "valid_properties", "cmd", "desc", "perm", "poll", "arg_help",
             "secret_args"],
         ["initialize.result.commands.arg_help"] = ["*"],

@@ -31,7 +31,7 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
     public async Task<CommandResult> PassAsync(
         ModuleCalls caller, ActionText text, JsonElement parameters, Func<Task<CommandResult>> send, CancellationToken cancellationToken)
     {
-        if (!IsObserved(caller) && !caller.Changes.ActsAtOnce)
+        if (!IsObserved(caller))
         {
             await caller.Changes.WaitForTurnAsync("changes the cluster", cancellationToken);
         }

@@ -52,7 +52,7 @@ internal sealed class CallGuard(ActionGate gate, ModuleModes modes) : ICallGuard
                 return await librados.Run();
             case CallPlan.OwnWrite write:
                 gate.NoteOwnWrite(caller);
-                await caller.Changes.WriteAsync(write.Write, write.Key, write.Size, cancellationToken);
+                await caller.Changes.WriteAsync(write.Write, cancellationToken);
                 return write.Result;
             case CallPlan.OwnChange own:
                 await caller.Changes.WaitForTurnAsync(own.What, cancellationToken);

@@ -114,7 +114,7 @@ internal sealed class ModuleCommands(
         {
             json["description"] = plugin.Manifest?.Description ?? "";
             json["bundled"] = Path.GetDirectoryName(plugin.Folder) == Path.Combine(AppContext.BaseDirectory, "plugins");
-            json["level"] = agent.Declarations.Level?.Name;
+            json["level"] = OutdatedCode.CurrentLevel;
             json["capabilities"] = plugin.Capabilities.IsUnrestricted
                 ? "unrestricted: a plugin without a manifest, as in ceph-mgr"
                 : new JsonObject

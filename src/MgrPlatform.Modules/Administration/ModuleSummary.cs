@@ -52,7 +52,6 @@ internal sealed class ModuleSummary(
         yield return ("Description:", agent.Plugin?.Manifest?.Description ?? "");
         yield return ("Language:", status.IsShared ? $"{status.Kind} (shared)" : status.Kind);
         yield return ("Engine:", status.Engine);
-        yield return ("Level:", agent.Declarations.Level is { } level ? $"{level.Name} ({level.Reason})" : "");
         if (agent.Loaded is { Plugin.IsInHost: true, Runner.ProcessId: not null })
         {
             yield return ("Isolation:", "host, in a separate process without memory or process limits");

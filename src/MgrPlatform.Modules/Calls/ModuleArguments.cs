@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
@@ -64,16 +63,10 @@ internal sealed class ModuleArguments(IModuleBackend backend, ModuleDirectory mo
 
         var isUnreliable = CephCommandTable.Find(target, prefix) is null && FindInHost(target, prefix) is { } entry
             && modules.Find(entry.Module) is { HasManifest: false };
-        var checks = isUnreliable ? ArgumentChecks.Presence : ChecksFor(sender, target, prefix);
+        var checks = isUnreliable ? ArgumentChecks.Presence : ChecksFor(sender);
         if (Convert(target, request, described, checks, out var problem) is not { } converted)
         {
             return (request, isUnreliable ? null : problem);
-        }
-
-        var isOfOlderLevel = checks < ArgumentChecks.Values && !isUnreliable && !sender.Plugin.IsCephPlugin;
-        if (isOfOlderLevel && Convert(target, request, described, ArgumentChecks.All, out problem) is null)
-        {
-            sender.Agent.Log.UnknownMembers.Note([$"{problem}; the module's level allows this command, but the newest level refuses it"]);
         }
 
         return (request with { Command = converted }, null);
@@ -82,26 +75,15 @@ internal sealed class ModuleArguments(IModuleBackend backend, ModuleDirectory mo
     private static ArgumentExceptions ExceptionsOf(CommandTarget target, string prefix) =>
         CephCommandTable.Find(target, prefix)?.Exceptions ?? ArgumentExceptions.None;
 
-    private ArgumentChecks ChecksFor(ModuleCalls sender, CommandTarget target, string prefix)
+    private static ArgumentChecks ChecksFor(ModuleCalls sender)
     {
         if (sender.Plugin.IsCephPlugin)
         {
             return ArgumentChecks.Presence;
         }
 
-        if (sender.Level.Has(LevelRule.StrictCommandArguments))
-        {
-            // The clients of a gateway have no level, and rely on an empty list doing nothing.
-            return ActionGate.IsGateway(sender) ? ArgumentChecks.Values : ArgumentChecks.All;
-        }
-
-        // This host checks its own commands when it runs them.
-        if (FindInHost(target, prefix) is not null)
-        {
-            return ArgumentChecks.Presence;
-        }
-
-        return CephCommandTable.Find(target, prefix) is null ? ArgumentChecks.Ranges : ArgumentChecks.Types;
+        // The HTTP clients of a gateway rely on an empty list doing nothing.
+        return ActionGate.IsGateway(sender) ? ArgumentChecks.Values : ArgumentChecks.All;
     }
 
     /// <summary>A known read can do no harm, and a module that polls every OSD must not have to wait for each one twice.</summary>
@@ -131,12 +113,7 @@ internal sealed class ModuleArguments(IModuleBackend backend, ModuleDirectory mo
             return request.Command;
         }
 
-        // A number outside its range does no harm in a read such as 'log last 0', which older levels have always sent.
-        var validator = new CommandValidator(signature.Arguments, ExceptionsOf(target, request.Prefix))
-        {
-            Checks = checks,
-            SkipsRanges = checks < ArgumentChecks.Values && CephCommandTable.Find(target, request.Prefix) is { AlwaysReads: true },
-        };
+        var validator = new CommandValidator(signature.Arguments, ExceptionsOf(target, request.Prefix)) { Checks = checks };
         return validator.Validate(request.Command, !request.Input.IsEmpty, out problem);
     }
 

@@ -6,14 +6,12 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
 using MgrPlatform.PluginSdk;
-using Microsoft.Extensions.Logging;
 using static MgrPlatform.Modules.Basics.CallParameters;
 
 namespace MgrPlatform.Modules.Calls;
@@ -21,8 +19,6 @@ namespace MgrPlatform.Modules.Calls;
 /// <summary>A run's calls for options and for its store.</summary>
 internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules, ModuleSecrets secrets) : IHostFeature
 {
-    private const int MaxDroppedKeys = 10_000;
-
     public void Register(FeatureRegistry registry)
     {
         registry.Calls.Add("get_ceph_option", CallEffect.Read, Needs.Nothing, GetCephOption);
@@ -114,13 +110,12 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             throw TooLarge(-Errno.TooLong, key, value);
         }
 
-        var isOfConstructor = caller.Changes.Phase == RunPhase.Loading;
-
         // A default in the new format would look like converted data to the migration. The constructor runs again after that.
-        if (isOfConstructor && StoreVersionRecord.FindMigration(env.Backend.Store, caller.Plugin) is not null)
+        if (caller.Changes.Phase == RunPhase.Loading && StoreVersionRecord.FindMigration(env.Backend.Store, caller.Plugin) is not null)
         {
-            DropBeforeMigration(caller, key);
-            return CallPlan.Reply(default);
+            throw new ModuleCallException(
+                -Errno.TryAgain,
+                $"'{key}' cannot be written before the stored data is migrated; write it in the migration step or in 'serve'");
         }
 
         async Task WriteAsync()
@@ -129,11 +124,6 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             if (env.Backend.Store.GetValueOrDefault(stored) != value)
             {
                 caller.Agent.Runs.Failures.Written.Add(caller.Plugin.Folder, key);
-            }
-
-            if (isOfConstructor)
-            {
-                caller.LoadedState?.NoteOwnKey(stored, value);
             }
 
             try
@@ -146,31 +136,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             }
         }
 
-        return new CallPlan.OwnWrite(WriteAsync, $"store/{key}", value?.Length ?? 0);
-    }
-
-    /// <summary>Modules below level 0.9 rely on such a write being dropped. The others get an error, because it is not stored.</summary>
-    private static void DropBeforeMigration(ModuleCalls caller, string key)
-    {
-        if (caller.Level.Has(LevelRule.ExclusiveChanges))
-        {
-            throw new ModuleCallException(
-                -Errno.TryAgain,
-                $"'{key}' cannot be written before the stored data is migrated; write it in the migration step or in 'serve'");
-        }
-
-        if (caller.Changes.DroppedKeys.Count >= MaxDroppedKeys)
-        {
-            throw new ModuleCallException(-Errno.TooLong, $"a module can write at most {MaxDroppedKeys} keys before its migration");
-        }
-
-        if (caller.Changes.DroppedKeys.IsEmpty)
-        {
-            var line = $"{LevelAdvice.DroppedWrite}, such as the key '{key}'";
-            caller.Agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, line);
-        }
-
-        caller.Changes.DroppedKeys[key] = true;
+        return new CallPlan.OwnWrite(WriteAsync);
     }
 
     private static ModuleCallException TooLarge(int errno, string key, string value) => new(
@@ -188,15 +154,9 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         {
             // Like its store, these are the module's own state: 'balancer on' must work in observe mode.
             var isLoading = caller.Agent.Current?.Number != caller.Run;
-            var isOfConstructor = caller.Changes.Phase == RunPhase.Loading;
             var stored = value;
             async Task WriteAsync()
             {
-                if (isOfConstructor && !localized)
-                {
-                    caller.LoadedState?.NoteOwnOption(StoreKey.Of(module, name), value);
-                }
-
                 stored = await SetOptionAsync(module, name, value, localized, isLoading, CancellationToken.None);
                 if (caller.Agent.Current is { } successor && successor.Number > caller.Run)
                 {
@@ -205,7 +165,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             }
 
             var result = new RpcReply(writer => writer.WriteString("value", stored));
-            return new CallPlan.OwnWrite(WriteAsync, $"option/{name}", name.Length + (value?.Length ?? 0), result);
+            return new CallPlan.OwnWrite(WriteAsync, result);
         }
 
         async Task<CommandResult> SendAsync()

@@ -14,12 +14,6 @@ public sealed record FolderEntry(string Path, string? RealPath, bool IsDirectory
 
     public FileRole Role { get; init; }
 
-    /// <summary>A file that is unrelated only because it is named like a log or a backup. It may be the module's data.</summary>
-    public bool IsLeftover { get; init; }
-
-    /// <summary>A file outside the plugin's folder that is not code. The module may write it.</summary>
-    public bool IsLinkedData { get; init; }
-
     /// <summary>The status of the entry itself, also if it is a link; null if it was just deleted.</summary>
     internal Posix.FileStat? Stat { get; init; }
 }

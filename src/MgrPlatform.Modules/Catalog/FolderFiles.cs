@@ -27,9 +27,6 @@ public static partial class FolderFiles
     internal static IEnumerable<FolderEntry> Sources(string folder) =>
         Walk(folder, static entry => entry.Role == FileRole.Source).Take(Limit);
 
-    internal static IEnumerable<FolderEntry> SourcesAndLeftovers(string folder) =>
-        Walk(folder, static entry => entry.Role == FileRole.Source || entry.IsLeftover).Take(Limit);
-
     /// <summary>Everything that the module could load. Each directory's contents appear once, however many links lead to it.</summary>
     internal static IEnumerable<FolderEntry> Loadable(string folder)
     {
@@ -60,8 +57,6 @@ public static partial class FolderFiles
                 Stat = stat,
                 IsLoop = isLink && real is not null && ancestors.Any(ancestor => Posix.IsWithin(ancestor, real)),
                 Role = own < role ? own : role,
-                IsLeftover = own == FileRole.Unrelated && info is FileInfo { Name: not (['.', ..] or [.., '~']), Extension: not ".mgrp" },
-                IsLinkedData = info is FileInfo && (real is null || !Posix.IsWithin(real, ancestors[0])) && !IsCode(info),
             };
             if (!includes(entry))
             {
@@ -91,20 +86,6 @@ public static partial class FolderFiles
         { Name: "node_modules" or "site-packages" or "obj" or "artifacts" } => FileRole.Generated,
         _ => FileRole.Source,
     };
-
-    private static bool IsCode(FileSystemInfo file) => IsCodeName(file.Name) || IsProgram(file.FullName);
-
-    private static bool IsProgram(string path)
-    {
-        try
-        {
-            return File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return false; // The link is broken, or the file was just deleted.
-        }
-    }
 
     private static bool IsVirtualEnvironment(string directory) => File.Exists(Path.Join(directory, "pyvenv.cfg"));
 

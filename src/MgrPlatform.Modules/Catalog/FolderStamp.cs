@@ -11,28 +11,22 @@ internal static class FolderStamp
     public const ulong Empty = 0;
 
     /// <remarks>TypeScript that the plugin's build script compiles does not count: only the build's output changes what runs.</remarks>
-    /// <param name="linkedData">The stamp of the data behind links, which the caller adds if the module's level watches it.</param>
-    public static ulong Of(string folder, out ulong linkedData)
+    public static ulong Of(string folder)
     {
-        (var sources, var others, linkedData) = Sum(folder);
+        var (sources, others) = Sum(folder);
         return sources != 0 && TypeScriptProject.IsCompiled(folder) ? others : others + sources;
     }
 
-    /// <summary>The stamps of the TypeScript sources, of all other files, and of linked data.</summary>
-    public static (ulong Sources, ulong Others, ulong LinkedData) Sum(string folder)
+    /// <summary>The stamps of the TypeScript sources, and of all other files.</summary>
+    public static (ulong Sources, ulong Others) Sum(string folder)
     {
         // The order of a directory listing may differ, so the files' hashes are added up.
         ulong sources = 0;
         ulong others = 0;
-        ulong linkedData = 0;
         foreach (var file in FolderFiles.Sources(folder).Where(static entry => !entry.IsDirectory))
         {
             var hash = HashOf(file.Path);
-            if (file.IsLinkedData)
-            {
-                linkedData += hash;
-            }
-            else if (TypeScriptProject.IsSource(file.Name))
+            if (TypeScriptProject.IsSource(file.Name))
             {
                 sources += hash;
             }
@@ -42,7 +36,7 @@ internal static class FolderStamp
             }
         }
 
-        return (sources, others, linkedData);
+        return (sources, others);
     }
 
     /// <summary>For the log. It shows the cause if a module keeps reloading because it writes into its own folder.</summary>

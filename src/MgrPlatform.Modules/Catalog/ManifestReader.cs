@@ -130,11 +130,8 @@ public static partial class ManifestReader
                 IsShared = isolation == "shared",
                 ServesStandby = standby == "serve",
                 Engine = engine,
-                Level = ModuleLevel.Read(root, _problems),
-                HasLevelField = root.TryGetProperty(ModuleLevel.Field, out _),
-                BeginsWithLevelRecord = root.EnumerateObject().Take(1).Any(static field => field.NameEquals(ModuleLevel.SchemaField)),
+                OutdatedLevel = OutdatedCode.ReadLevel(root, _problems),
                 StoreVersion = Integer(root, "store_version", 1, int.MaxValue, 1, path: ""),
-                HasStoreVersion = root.TryGetProperty("store_version", out _),
                 KeepsPorts = Flag(root, "keep_ports", path: ""),
                 FailsHeldChanges = Choice(root, "held_changes", required: false, "succeed", "fail") == "fail",
                 Requires = root.TryGetProperty("requires", out var requires)
@@ -273,8 +270,8 @@ public static partial class ManifestReader
         {
             foreach (var property in section.EnumerateObject().Where(property => !known.Contains(property.Name)))
             {
-                _problems.Add(
-                    $"{path}{property.Name}: unknown field; valid fields are {string.Join(", ", known.Where(field => field[0] != '$'))}");
+                var useful = known.Except([OutdatedCode.SchemaField, OutdatedCode.LevelField]);
+                _problems.Add($"{path}{property.Name}: unknown field; valid fields are {string.Join(", ", useful)}");
             }
         }
 

@@ -19,7 +19,7 @@ internal sealed class ModuleMetadata(MetadataReader reader)
     public MetadataReader Reader => reader;
 
     /// <summary>The full names of the types that it uses from other assemblies.</summary>
-    public HashSet<string> References { get; } = [.. reader.TypeReferences.Select(type => AssemblyFacts.NameOf(reader, type))];
+    public HashSet<string> References { get; } = [.. reader.TypeReferences.Select(type => NameOf(reader, type))];
 
     public TypeDefinition DefinitionOf(EntityHandle type) => reader.GetTypeDefinition((TypeDefinitionHandle)type);
 
@@ -28,14 +28,14 @@ internal sealed class ModuleMetadata(MetadataReader reader)
 
     /// <summary>Whether the type is neither in this assembly nor in the framework, so that nothing is known about its members.</summary>
     public bool IsForeign(EntityHandle type) =>
-        type.Kind != HandleKind.TypeDefinition && AssemblyFacts.NameOf(reader, type).Split('.')[0] is not ("System" or "Microsoft");
+        type.Kind != HandleKind.TypeDefinition && NameOf(reader, type).Split('.')[0] is not ("System" or "Microsoft");
 
     /// <summary>The full names of those attributes that other assemblies define.</summary>
     public IEnumerable<string> NamesOf(CustomAttributeHandleCollection attributes) =>
         from attribute in attributes
         let constructor = reader.GetCustomAttribute(attribute).Constructor
         where constructor.Kind == HandleKind.MemberReference
-        select AssemblyFacts.NameOf(reader, reader.GetMemberReference((MemberReferenceHandle)constructor).Parent);
+        select NameOf(reader, reader.GetMemberReference((MemberReferenceHandle)constructor).Parent);
 
     /// <summary>The type and its base classes, up to the first one that is in another assembly.</summary>
     public List<EntityHandle> WithBaseTypes(EntityHandle type)
@@ -48,25 +48,6 @@ internal sealed class ModuleMetadata(MetadataReader reader)
         }
 
         return chain;
-    }
-
-    /// <summary>The base class, followed by its type arguments.</summary>
-    public EntityHandle[] BaseOf(EntityHandle type)
-    {
-        var parent = DefinitionOf(type).BaseType;
-        if (parent.Kind != HandleKind.TypeSpecification)
-        {
-            return parent.IsNil ? [] : [parent];
-        }
-
-        var signature = Open(reader.GetTypeSpecification((TypeSpecificationHandle)parent).Signature);
-        return _decoder.DecodeType(ref signature);
-    }
-
-    public EntityHandle[] TypesOf(PropertyDefinition property)
-    {
-        var signature = Open(property.Signature);
-        return _decoder.DecodeMethodSignature(ref signature).ReturnType;
     }
 
     /// <summary>The types in the type arguments of all calls of an SDK method. A type parameter of the caller is a nil handle.</summary>
@@ -86,11 +67,36 @@ internal sealed class ModuleMetadata(MetadataReader reader)
         return types;
     }
 
+    /// <returns>An empty string for a type that is not in another assembly.</returns>
+    private static string NameOf(MetadataReader reader, EntityHandle handle)
+    {
+        if (handle.Kind != HandleKind.TypeReference)
+        {
+            return "";
+        }
+
+        var type = reader.GetTypeReference((TypeReferenceHandle)handle);
+        return $"{reader.GetString(type.Namespace)}.{reader.GetString(type.Name)}";
+    }
+
+    /// <summary>The base class, followed by its type arguments.</summary>
+    private EntityHandle[] BaseOf(EntityHandle type)
+    {
+        var parent = DefinitionOf(type).BaseType;
+        if (parent.Kind != HandleKind.TypeSpecification)
+        {
+            return parent.IsNil ? [] : [parent];
+        }
+
+        var signature = Open(reader.GetTypeSpecification((TypeSpecificationHandle)parent).Signature);
+        return _decoder.DecodeType(ref signature);
+    }
+
     private bool IsSdkMethod(MemberReferenceHandle handle, string name)
     {
         var method = reader.GetMemberReference(handle);
         return reader.StringComparer.Equals(method.Name, name)
-            && AssemblyFacts.NameOf(reader, method.Parent).StartsWith(SdkPrefix, StringComparison.Ordinal);
+            && NameOf(reader, method.Parent).StartsWith(SdkPrefix, StringComparison.Ordinal);
     }
 
     private BlobReader Open(BlobHandle signature) => reader.GetBlobReader(signature) is { Length: <= MaxSignatureBytes } blob

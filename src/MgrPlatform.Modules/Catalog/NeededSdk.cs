@@ -15,7 +15,7 @@ public static class NeededSdk
 
     /// <returns>The field's value for a package that has this assembly, or null if the package gets no such field.</returns>
     public static string? Of(string assembly) =>
-        AssemblyFacts.Read(assembly)?.SdkRelease is { } sdk && sdk >= FirstWithField ? sdk.ToString() : null;
+        AssemblyFile.FindSdk(assembly) is { } sdk && sdk >= FirstWithField ? sdk.ToString() : null;
 
     internal static string? FindProblem(JsonElement manifest)
     {

@@ -24,8 +24,6 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
 
     public PluginCapabilities Capabilities => Manifest?.Capabilities ?? PluginCapabilities.Unrestricted;
 
-    public ModuleLevel Level { get => field ?? (IsPartOfCeph ? ModuleLevel.OfCeph : ModuleLevel.Of(Manifest)); init; }
-
     public PluginOrigin Origin { get; init; }
 
     /// <summary>It also runs on a standby manager.</summary>
@@ -55,13 +53,6 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
 
     internal LibraryStamp Libraries { get; init; }
 
-    /// <summary>The level of the code that it replaces, if its manifest names none.</summary>
-    internal string? KeptLevel { get; private init; }
-
-    /// <summary>The level that mgrp 0.8.0 took from its <c>.sdk</c> directory. That release stored no kept level.</summary>
-    internal string? SdkCopyLevel { get; private init; }
-
-    internal Plugin Keeping(string? level, string? ofSdkCopy = null) => (level ?? ofSdkCopy) is null || Manifest is not { Level: null }
-        ? this
-        : this with { KeptLevel = level, SdkCopyLevel = ofSdkCopy, Level = ModuleLevel.In(Folder, Manifest, level, ofSdkCopy) };
+    /// <summary>The SDK that a .NET module's assembly was built with; null for source code and for other languages.</summary>
+    internal Version? Sdk { get; init; }
 }

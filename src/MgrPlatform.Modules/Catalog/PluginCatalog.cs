@@ -109,7 +109,7 @@ public static class PluginCatalog
 
     private static Plugin ReadUnsafe(string folder, string name, PluginOrigin origin, LibraryStampBuilder libraries)
     {
-        var stamp = FolderStamp.Of(folder, out var linkedData);
+        var stamp = FolderStamp.Of(folder);
         if (FolderTrust.FindProblem(folder, trustsGroup: origin == PluginOrigin.WorkingCopy, visit: libraries.Add) is { } distrust)
         {
             return new Plugin(name, folder, null, ModuleText.OneLine(distrust), stamp);
@@ -137,8 +137,7 @@ public static class PluginCatalog
             return new Plugin(name, folder, null, $"{file}: name: '{manifest.Name}' must {rule}", stamp);
         }
 
-        var level = ModuleLevel.In(folder, manifest);
-        stamp += level.Has(LevelRule.LinkedDataReloads) ? linkedData : 0;
-        return new Plugin(name, folder, manifest, null, stamp) { ServesStandby = manifest.ServesStandby, Level = level };
+        var sdk = manifest.Language == PluginLanguage.DotNet ? AssemblyFile.FindSdk(Path.Combine(folder, manifest.Assembly)) : null;
+        return new Plugin(name, folder, manifest, null, stamp) { ServesStandby = manifest.ServesStandby, Sdk = sdk };
     }
 }

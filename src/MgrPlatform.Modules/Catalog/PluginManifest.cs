@@ -32,20 +32,11 @@ public sealed record PluginManifest(
 
     public ScriptEngine Engine { get; init; }
 
-    /// <summary>Null if the manifest names none. <see cref="Plugin.Level"/> is the level that applies.</summary>
-    public string? Level { get; init; }
-
-    /// <summary>False if <see cref="Level"/> comes from the record that <c>pack</c> writes for older managers.</summary>
-    public bool HasLevelField { get; init; }
-
-    /// <summary>That record is the first field. See <see cref="ModuleLevel.MustEndManifest"/>.</summary>
-    public bool BeginsWithLevelRecord { get; init; }
+    /// <summary>Null unless the manifest asks for the behavior of an earlier mgrp; see <see cref="OutdatedCode"/>.</summary>
+    public string? OutdatedLevel { get; init; }
 
     /// <summary>The version of the stored data that this code reads and writes.</summary>
     public int StoreVersion { get; init; } = 1;
-
-    /// <summary>The manifest has the field <c>store_version</c>, which mgrp 0.7 and earlier refuse.</summary>
-    public bool HasStoreVersion { get; init; }
 
     /// <summary>The code gets its listening sockets from the host. Other code may bind the same ports directly.</summary>
     public bool KeepsPorts { get; init; }

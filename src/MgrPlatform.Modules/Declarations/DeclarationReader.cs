@@ -55,6 +55,8 @@ internal static class DeclarationReader
         var items = sections.SelectMany(section => section.Read(input).Select(item => (section.Name, item))).ToImmutableArray();
         warnings.AddRange(misspellings.Messages);
         warnings.AddRange(new OptionTable("", options).Contradictions());
+        var lostCommands = Texts(json, "lost_commands", "", MaximumWarnings);
+        warnings.AddRange(lostCommands);
         return new ModuleDeclarations(
             commands, options, [.. types], Flag(json, "can_run", "", true), ModuleText.OneLine(Text(json, "can_run_reason", "", "")),
             Flag(json, "serve", "", false), warnings.ToImmutable())
@@ -66,30 +68,10 @@ internal static class DeclarationReader
             Json = [.. JsonMarshal.GetRawUtf8Value(json)],
             Items = items,
             Notes = Texts(json, "notes", "", MaximumWarnings),
-            LevelUses = [.. ReadLevelUses(json), .. FindRouteUses(json)],
+            LostCommands = lostCommands,
             Misspellings = misspellings.Messages,
             IgnoredProperties = [.. misspellings.Ignored],
         };
-    }
-
-    private static LevelUse[] FindRouteUses(JsonElement json) =>
-        TryGet(json, "routes", out var routes) && routes.ValueKind == JsonValueKind.Array && routes.GetArrayLength() > 0
-            ? [new(LevelRule.CommandResults, "its routes"), new(LevelRule.RequestCharset, "its routes")]
-            : [];
-
-    private static ImmutableArray<LevelUse> ReadLevelUses(JsonElement json)
-    {
-        if (!json.TryGetProperty("level_uses", out var rules) || rules.ValueKind != JsonValueKind.Object)
-        {
-            return [];
-        }
-
-        return
-        [
-            .. from rule in rules.EnumerateObject().Take(MaximumWarnings)
-               from subject in Texts(rules, rule.Name, "level_uses.", MaximumWarnings)
-               select new LevelUse(rule.Name, subject),
-        ];
     }
 
     private static CommandDeclaration ReadCommand(JsonElement command, int index, Misspellings misspellings)

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Options;
 
 namespace MgrPlatform.Modules.Declarations;
@@ -34,13 +33,8 @@ public sealed record ModuleDeclarations(
     /// <summary>It has a step that converts stored data of an earlier version.</summary>
     public bool MigratesStore { get; init; }
 
-    /// <summary>The level that it was loaded with. Null if the declarations come from the cache.</summary>
-    public ModuleLevel? Level { get; init; }
-
-    public ImmutableArray<LevelUse> LevelUses { get; init; } = [];
-
-    internal IEnumerable<string> LostCommands =>
-        LevelUses.Where(static use => use.Rule == LevelRule.LostCommands).Select(static use => ModuleText.OneLine(use.Subject));
+    /// <summary>Those of the warnings that report a mistake which drops a command, such as a decorator without parentheses.</summary>
+    internal ImmutableArray<string> LostCommands { get; init; } = [];
 
     /// <summary>The runner's message; empty if these declarations are not to be stored.</summary>
     internal ImmutableArray<byte> Json { get; init; } = [];
@@ -63,11 +57,6 @@ public sealed record ModuleDeclarations(
     public IEnumerable<(string Kind, string Text)> ListFeatures() =>
         Items.OrderByDescending(static entry => entry.Section, StringComparer.Ordinal).Select(static entry =>
             (entry.Section.TrimEnd('s'), ModuleText.OneLine($"{entry.Item.Summary}  {entry.Item.Description}").TrimEnd()));
-
-    /// <summary>Adds the runner's messages about lost commands to the warnings, or at an older level to the notes.</summary>
-    internal ModuleDeclarations WithLostCommands(ModuleLevel level) => level.Has(LevelRule.LostCommands)
-        ? this with { Warnings = [.. Warnings, .. LostCommands] }
-        : this with { Notes = [.. Notes, .. LostCommands] };
 
     internal IEnumerable<T> All<T>() => Items.Select(static entry => entry.Item).OfType<T>();
 

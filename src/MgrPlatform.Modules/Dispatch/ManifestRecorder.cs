@@ -8,11 +8,15 @@ namespace MgrPlatform.Modules.Dispatch;
 
 /// <summary>
 /// Keeps the <see cref="ManifestRecord"/> of each running Python module current. Others cannot load without a manifest.
-/// It also stores each <see cref="KeptLevel"/>, and the <see cref="LevelRecord"/> of .NET modules.
+/// It also stores the <see cref="JsonFormRecord"/> of .NET modules.
 /// </summary>
 internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modules, HostSignals signals) : IHostFeature
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+
+    /// <summary>Earlier releases stored these keys. Nothing reads them, but <c>module purge</c> deletes them.</summary>
+    private static readonly RecordSet<string> KeptLevels =
+        new("mgr/.kept-levels/", static text => new Stored<string>(text), static text => text) { Fallback = "", IsPurged = true };
 
     private Task _writing = Task.CompletedTask;
     private TimeSpan _writtenAt;
@@ -20,8 +24,8 @@ internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modu
     public void Register(FeatureRegistry registry)
     {
         registry.Records.Add(ManifestRecord.Records);
-        registry.Records.Add(LevelRecord.Records);
-        registry.Records.Add(KeptLevel.Records);
+        registry.Records.Add(JsonFormRecord.Records);
+        registry.Records.Add(KeptLevels);
         registry.Records.Add(StoreVersionRecord.Records);
         registry.AddStep("manifests", Record);
         registry.BeforeDrain.Add(() => _writing);
@@ -37,17 +41,13 @@ internal sealed class ManifestRecorder(HostEnvironment env, ModuleDirectory modu
         List<Task> writes = [];
         foreach (var agent in modules.All)
         {
-            if (LevelRecord.FindMissing(agent, env.Backend.Store) is { } level)
+            var running = agent.Current?.Plugin;
+            if (JsonFormRecord.FindMissing(running ?? agent.Plugin, running is not null, env.Backend.Store) is { } form)
             {
-                writes.Add(WriteAsync(LevelRecord.Records, agent.Name, level));
+                writes.Add(WriteAsync(JsonFormRecord.Records, agent.Name, form));
             }
 
-            if (KeptLevel.FindChange(agent, env.Backend.Store) is { } kept)
-            {
-                writes.Add(WriteAsync(KeptLevel.Records, agent.Name, kept));
-            }
-
-            if (agent.Current?.Plugin is not { Manifest.Language: PluginLanguage.Python } plugin
+            if (running is not { Manifest.Language: PluginLanguage.Python } plugin
                 || Posix.IsWithin(plugin.Folder, env.Options.PackageDirectory))
             {
                 continue;

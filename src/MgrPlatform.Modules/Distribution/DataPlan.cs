@@ -77,7 +77,6 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
         _ => "",
     };
 
-    /// <summary>Below level 0.9, a migration relies on being repeated until it has finished, and may leave other state half done.</summary>
     private bool CanUndo(DataOrder.Kind source) =>
         source != DataOrder.Kind.Return && HasMigrationCopy && Data.Record.Value!.AcceptsUndo
         && (Data.IsMigrationUnfinished || (source == DataOrder.Kind.Watch && Data.Record.Value.Digest == Data.ComputeDigest()));

@@ -42,17 +42,7 @@ internal sealed partial class PackageChanges(
     /// <param name="sha256">A package in the cache.</param>
     public Plugin PluginOf(string module, string sha256) => PluginCatalog.Read(cache.FolderOf(sha256, module));
 
-    /// <summary>The package with the level that it was installed with.</summary>
-    public Plugin PluginOf(string module, StoredPackage package) => PluginOf(module, package.Sha256).Keeping(package.Level);
-
-    /// <summary>The level of the module's present code, or else of the code that last ran; null if there is none.</summary>
-    public string? FindLevel(string module, Installation? installed) =>
-        installed is not null && PluginOf(module, installed.Current) is { Problem: null } package
-            ? package.Level.Name
-            : installed?.Current.Level ?? KeptLevel.Find(module, modules.Find(module)?.Loaded, env.Backend.Store)
-                ?? (modules.Find(module)?.Plugin is { Problem: null } directory ? directory.Level.Name : null);
-
-    /// <summary>Whether a package has the same files and level as the installed one. Releases of mgrp record a level differently.</summary>
+    /// <summary>Whether a package has the same files as the installed one. Releases of mgrp add different fields to a manifest.</summary>
     public bool IsRepack(PackageContents contents, string sha256, StoredPackage installed)
     {
         if (contents.Version != installed.Version || !cache.Has(installed.Sha256, contents.Name))
@@ -60,10 +50,50 @@ internal sealed partial class PackageChanges(
             return false;
         }
 
-        var present = PluginOf(contents.Name, installed);
+        var present = PluginOf(contents.Name, installed.Sha256);
         using var package = PackageReader.Open(cache.ArchiveOf(installed.Sha256));
         return present.Problem is null && contents.HasSameCode(package.Contents)
-            && PackedManifest.AreAlike(present, PluginOf(contents.Name, sha256).Keeping(present.Level.Name));
+            && PackedManifest.AreAlike(present, PluginOf(contents.Name, sha256));
+    }
+
+    /// <summary>Call it before the module's code is replaced or its data is exported, because only that code may show the form.</summary>
+    public async Task RecordJsonFormAsync(string module, CancellationToken cancellationToken)
+    {
+        if (JsonFormRecord.Records.Find(env.Backend.Store, module).Exists)
+        {
+            return;
+        }
+
+        // The releases that recorded no form recorded no store version either.
+        var code = modules.Find(module)?.Plugin;
+        if (PackageRecords.Installations.Find(env.Backend.Store, module).Value?.Current is { StoreVersion: null } package)
+        {
+            await TryFetchAsync(module, package, cancellationToken);
+            code = PluginOf(module, package.Sha256);
+        }
+
+        if (JsonFormRecord.FindMissing(code, isRunning: false, env.Backend.Store) is { } form)
+        {
+            await JsonFormRecord.Records.PutAsync(env.Backend, module, form, cancellationToken);
+        }
+    }
+
+    /// <summary>A manager that has just become active may not have the installed package yet.</summary>
+    public async Task TryFetchAsync(string module, StoredPackage installed, CancellationToken cancellationToken)
+    {
+        if (Directory.Exists(cache.FolderOf(installed.Sha256, module)))
+        {
+            return;
+        }
+
+        try
+        {
+            await cache.EnsureAsync(module, installed, store, cancellationToken);
+        }
+        catch (CommandException)
+        {
+            // An upgrade or a removal is the remedy for a package that is lost or cannot run here.
+        }
     }
 
     /// <summary>Finds what would refuse the package before the module is stopped for it, and loads it once without starting it.</summary>

@@ -83,8 +83,7 @@ internal sealed class PackageInstaller(
         var condition = old?.Current.Sha256 != sha256 && UnfinishedJobs.Of(env.Backend, contents.Name) is [_, ..] jobs
             ? $"; it needs the code for {UnfinishedJobs.Describe(jobs)}, which a dry run cannot check"
             : "";
-        var level = changes.FindLevel(contents.Name, old);
-        var data = await planner.DecideAsync(changes.PluginOf(contents.Name, sha256).Keeping(level), order.Data, cancellationToken);
+        var data = await planner.DecideAsync(changes.PluginOf(contents.Name, sha256), order.Data, cancellationToken);
         var replaced = old is null ? FindInPluginPaths(contents.Name) : changes.PluginOf(contents.Name, old.Current.Sha256);
         review = review with { Refusal = review.Refusal ?? data.Refusal };
         try
@@ -101,7 +100,6 @@ internal sealed class PackageInstaller(
             review,
             $"{contents.Name} {contents.Version} {effect}{mode}{condition}",
             data,
-            level,
             HasData: replaced is { Problem: null } || env.Backend.Store.Below(StoreKey.PrefixOf(contents.Name)).Any());
     }
 
@@ -109,6 +107,7 @@ internal sealed class PackageInstaller(
     {
         using var locked = await locks.LockAsync(module, client.Token);
         await planner.RequireWholeDataAsync(module, client.Token);
+        await changes.RecordJsonFormAsync(module, client.Token);
         var records = await store.ReadAsync(client.Token);
         var uncovered = FindInPluginPaths(module);
         var folder = uncovered?.Folder;
@@ -219,22 +218,12 @@ internal sealed class PackageInstaller(
             cancellationToken);
     }
 
-    /// <summary>A manager that has just become active may not have the package yet that the new one is compared with.</summary>
+    /// <summary>The new package is compared with the one that it replaces.</summary>
     private async Task FetchReplacedAsync(string module, string sha256, CancellationToken cancellationToken)
     {
-        var replaced = (await store.ReadAsync(cancellationToken)).Find(module)?.Current;
-        if (replaced is null || replaced.Sha256 == sha256 || Directory.Exists(cache.FolderOf(replaced.Sha256, module)))
+        if ((await store.ReadAsync(cancellationToken)).Find(module)?.Current is { } replaced && replaced.Sha256 != sha256)
         {
-            return;
-        }
-
-        try
-        {
-            await cache.EnsureAsync(module, replaced, store, cancellationToken);
-        }
-        catch (CommandException)
-        {
-            // An upgrade is the remedy for a package that is lost or cannot run here.
+            await changes.TryFetchAsync(module, replaced, cancellationToken);
         }
     }
 
@@ -276,6 +265,7 @@ internal sealed class PackageInstaller(
         PackageOrder order, PackageContents contents, string sha256, ClientWatch client, CancellationToken cancellationToken)
     {
         await planner.RequireWholeDataAsync(contents.Name, client.Token);
+        await changes.RecordJsonFormAsync(contents.Name, client.Token);
 
         // Read again: the module and the trusted keys may have changed during the download.
         var records = await store.ReadAsync(client.Token);
@@ -285,8 +275,7 @@ internal sealed class PackageInstaller(
         var review = Review(order, contents, sha256, records);
         review.Enforce(order.Grants);
         var signatureWarnings = isSame ? FindLostSignature(module, old!.Current, sha256) : [];
-        var level = changes.FindLevel(module, old);
-        var plugin = changes.PluginOf(module, sha256).Keeping(level);
+        var plugin = changes.PluginOf(module, sha256);
         var loaded = await changes.TryAsync(plugin, order.Data, order.Options, client.Token);
         PackageOptionList.RefuseSecrets(order.Options, module, loaded.Declarations, secrets);
         var given = PackageOptionList.Validate(order.Options, module, loaded.Declarations);
@@ -297,8 +286,7 @@ internal sealed class PackageInstaller(
         client.ThrowIfGone();
 
         // An identical package is stored again too, which restores lost chunks and updates a changed URL.
-        var package = new StoredPackage(
-            contents.Version, sha256, Level: plugin.KeptLevel, StoreVersion: StoreVersionRecord.VersionOf(plugin));
+        var package = new StoredPackage(contents.Version, sha256, StoreVersion: StoreVersionRecord.VersionOf(plugin));
         package = new FileInfo(cache.ArchiveOf(sha256)).Length > PackageContents.MaxStoredBytes
             ? package with { Url = order.Url!.OriginalString }
             : await store.UploadAsync(package, await File.ReadAllBytesAsync(cache.ArchiveOf(sha256), cancellationToken), cancellationToken);
@@ -338,7 +326,7 @@ internal sealed class PackageInstaller(
         var outcome = new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference)
         {
             Errors = loaded.Errors,
-            Note = PackageOutcome.Lines(PackagePreview.DescribeLevel(level, plugin), isSame ? "" : data.Describe(order.Data)),
+            Note = isSame ? "" : data.Describe(order.Data),
             Warnings =
             [
                 .. loaded.Declarations.LostCommands.Except(loaded.Errors), .. overrides, .. signatureWarnings,

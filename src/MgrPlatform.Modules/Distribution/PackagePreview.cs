@@ -1,20 +1,14 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>What <c>--dry-run</c> prints.</summary>
 /// <param name="Effect">What the real command would do.</param>
-/// <param name="Level">The module's present level; null if it has none.</param>
 /// <param name="HasData">The module has code or stored keys. The keys may be left from a package that was removed.</param>
-internal sealed record PackagePreview(PackageReview Review, string Effect, DataPlan Data, string? Level, bool HasData)
+internal sealed record PackagePreview(PackageReview Review, string Effect, DataPlan Data, bool HasData)
 {
     /// <summary>A plain rollback cannot undo it. Scripts use this to find the upgrades that migrate data.</summary>
     private bool IsIrreversible => Data.To > Data.From && HasData;
-
-    /// <returns>An empty string if the level stays.</returns>
-    public static string DescribeLevel(string? before, Plugin next) =>
-        before is null || before == next.Level.Name ? "" : $"note: the module's level changes from {before} to {next.Level.Name}";
 
     public JsonObject ToJson()
     {
@@ -24,7 +18,6 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, DataP
         json["data_copy"] = IsIrreversible && !Data.SkipsCopy;
         json["restores_data"] = Data.Restored is not null;
         json["store_version"] = new JsonObject { ["from"] = Data.From, ["to"] = Data.To };
-        json["level"] = new JsonObject { ["from"] = Level, ["to"] = Data.Code.Level.Name };
         return json;
     }
 
@@ -52,11 +45,6 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, DataP
         else if (Data.IsDowngrade)
         {
             yield return $"warning: {Data.Conflict}; --force does not convert the data";
-        }
-
-        if (DescribeLevel(Level, Data.Code) is not "" and var note)
-        {
-            yield return note;
         }
     }
 }

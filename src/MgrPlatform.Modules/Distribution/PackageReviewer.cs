@@ -35,8 +35,12 @@ internal sealed class PackageReviewer(
             new PackageReport(manifest, sha256, PackageSigner.Of(package, records.TrustedKeys), difference),
             difference,
             NeedsGrant: isGuarded && !difference.Added.IsEmpty,
-            RefuseUnconfined(records, manifest) ?? RefuseUnmet(manifest));
+            RefuseOutdated(plugin) ?? RefuseUnconfined(records, manifest) ?? RefuseUnmet(manifest));
     }
+
+    private static CommandException? RefuseOutdated(Plugin plugin) => OutdatedCode.FindRefusal(plugin) is { } reason
+        ? new CommandException(Errno.NotSupported, $"{plugin.Name} {plugin.Version} is refused, because {reason}")
+        : null;
 
     /// <summary>A manifest without a sandbox adds nothing to the one that the operator imposes.</summary>
     private static ModuleAccess Confined(ModuleAccess access) => access with { Sandbox = access.Sandbox ?? PluginSandbox.Strictest };

@@ -35,6 +35,7 @@ internal sealed class PackageRollback(
         using (await locks.LockAsync(module, client.Token))
         {
             await planner.RequireWholeDataAsync(module, client.Token);
+            await changes.RecordJsonFormAsync(module, client.Token);
             var records = await store.ReadAsync(client.Token);
             var old = records.Find(module) ?? throw PackageInstaller.NotInstalled(module);
             from = PackageVersion.AreSame(from, old.Current.Version) ? shown : from; // An undone version can be installed again.
@@ -60,11 +61,10 @@ internal sealed class PackageRollback(
 
             var review = reviewer.Review(records, module, previous.Sha256, old.Current);
             review.Enforce(isGranted);
-            var plugin = changes.PluginOf(module, previous);
+            var plugin = changes.PluginOf(module, previous.Sha256);
             var options = await planner.ReadRollbackOptionsAsync(module, old, client.Token);
             await changes.TryAsync(plugin, order, Allowed(options, isGranted), client.Token);
             options = await planner.ReadRollbackOptionsAsync(module, old, client.Token); // That load can take long.
-            var level = PackagePreview.DescribeLevel(changes.FindLevel(module, old), plugin);
             client.ThrowIfGone();
             var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true) { RolledBackFrom = old.Current.Version };
             change = new PackageChange(plugin, wanted, order, Allowed(options, isGranted));
@@ -73,7 +73,6 @@ internal sealed class PackageRollback(
             outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference)
             {
                 Note = PackageOutcome.Lines(
-                    level,
                     data.Describe(order),
                     Describe("these options have their previous values again", change.Options?.Keys),
                     Describe("these options were changed after the upgrade, and keep their values", kept)),
@@ -111,7 +110,7 @@ internal sealed class PackageRollback(
         if (order.IsForced)
         {
             await cache.EnsureAsync(module, installed.Current, store, cancellationToken);
-            await changes.TryFinishDowngradeAsync(changes.PluginOf(module, installed.Current), installed, cancellationToken);
+            await changes.TryFinishDowngradeAsync(changes.PluginOf(module, installed.Current.Sha256), installed, cancellationToken);
         }
 
         var rest = installed.Previous is null ? "the cluster keeps no older version" : "nothing was changed";

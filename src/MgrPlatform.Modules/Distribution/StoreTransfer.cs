@@ -31,7 +31,15 @@ internal sealed class StoreTransfer(
             throw new CommandException(Errno.Invalid, $"the version of the stored data is unknown, because {problem}");
         }
 
+        // Without the form, an import of this file could misread its values.
+        if (JsonFormRecord.Records.FindProblem(env.Backend.Store, module) is { } damage)
+        {
+            throw new CommandException(
+                Errno.Invalid, $"the form of the stored values is unknown, because {damage}; {JsonFormRecord.Remedy}");
+        }
+
         await planner.RequireWholeDataAsync(module, cancellationToken);
+        await changes.RecordJsonFormAsync(module, cancellationToken);
         var data = await copies.Store.ReadAsync(cancellationToken);
 
         // The data of a removed module can be exported, but a mistyped name must not give an empty backup.

@@ -297,7 +297,7 @@ internal sealed partial class UpgradeWatch(
     {
         var expectsRepeat = hasCopy && data.Data.Record.Value is not { AcceptsUndo: true };
         var cause = data.Code.Problem is null ? data.Conflict : $"this manager cannot read the store_version of {previous.Version}";
-        cause += expectsRepeat ? ", and a migration is undone automatically only from level 0.9" : "";
+        cause += expectsRepeat ? ", and its migration was begun by code for an earlier mgrp" : "";
         var (flag, effect) = (hasCopy, expectsRepeat) switch
         {
             (false, _) => ("--force", $" if {previous.Version} can read the data"),

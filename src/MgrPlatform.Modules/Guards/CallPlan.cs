@@ -17,11 +17,9 @@ internal abstract record CallPlan(CallEffect Effect)
     /// <summary>Opens a librados connection that can write. Observe mode refuses it, because the host cannot see its use.</summary>
     public sealed record Librados(Func<Task<RpcReply>> Run) : CallPlan(CallEffect.Connection);
 
-    /// <summary>A write to the module's store or options. The reply is sent when it is stored or deferred.</summary>
+    /// <summary>A write to the module's store or options. The reply is sent when it is stored.</summary>
     /// <param name="Write">It must not be cancellable, because the next run needs to know when it is over.</param>
-    /// <param name="Key">Equal for all writes to one key or option.</param>
-    /// <param name="Size">In characters.</param>
-    public sealed record OwnWrite(Func<Task> Write, string Key, int Size, RpcReply Result = default) : CallPlan(CallEffect.OwnData);
+    public sealed record OwnWrite(Func<Task> Write, RpcReply Result = default) : CallPlan(CallEffect.OwnData);
 
     /// <summary>Any other change of the module's own data, such as the start of a job.</summary>
     /// <param name="What">Completes the sentence "The module …".</param>

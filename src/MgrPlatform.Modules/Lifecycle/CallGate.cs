@@ -9,14 +9,6 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
 
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _heldCalls;
-    private int _changingCalls;
-
-    /// <summary>A run is handling a call that is not declared as a read.</summary>
-    /// <remarks>
-    /// Only <see cref="ConstructorWrites.AtOnce"/> needs it. It is counted at every level, because that mode depends on the next run's
-    /// level, which is not known when the call begins.
-    /// </remarks>
-    public bool HasChangingCall => Volatile.Read(ref _changingCalls) > 0;
 
     /// <summary>The agent's loop calls it after each step, so that the held calls look for a run again.</summary>
     public void SignalChange() =>
@@ -32,8 +24,6 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
         {
             // A call that is declared as a read may still write. That write is refused if the run is replaced before it opens.
             bool MustRepeat() => run.Calls?.Changes.WasRefusedWithoutActing == true;
-            var changing = onlyReads(run) ? 0 : 1;
-            Interlocked.Add(ref _changingCalls, changing);
             try
             {
                 var result = await call(run);
@@ -48,7 +38,6 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
             }
             finally
             {
-                Interlocked.Add(ref _changingCalls, -changing);
                 run.Leave();
             }
 

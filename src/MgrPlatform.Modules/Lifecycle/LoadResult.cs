@@ -22,14 +22,6 @@ public sealed record LoadResult(string? Problem)
 
     public ModuleDeclarations Declarations { get; init; } = ModuleDeclarations.None;
 
-    /// <summary>Turns the errors that <c>pack</c> accepts without <see cref="LevelRule.StrictChecks"/> into notes.</summary>
-    public LoadResult ForLenientPack() =>
-        this with { Errors = Declarations.Misspellings, Notes = [.. Notes, .. Errors.Except(Declarations.Misspellings)] };
-
-    /// <summary>For <c>pack</c>, because a package may record an older level than its author's, at which these are only notes.</summary>
-    public LoadResult WithLostCommandsAsErrors() =>
-        this with { Errors = [.. Errors.Union(Declarations.LostCommands)], Notes = [.. Notes.Except(Declarations.LostCommands)] };
-
     /// <summary>What can be found without running any of the plugin's code.</summary>
     public static LoadResult Inspect(Plugin plugin)
     {
@@ -104,9 +96,9 @@ public sealed record LoadResult(string? Problem)
 
     private static string? FindProblem(Plugin plugin)
     {
-        if (plugin.Problem is not null)
+        if ((plugin.Problem ?? OutdatedCode.FindRefusal(plugin)) is { } problem)
         {
-            return plugin.Problem;
+            return problem;
         }
 
         if (!PluginCatalog.HasPluginFiles(plugin.Folder))

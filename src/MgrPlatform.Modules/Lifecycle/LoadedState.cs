@@ -35,24 +35,6 @@ internal sealed class LoadedState(string module, IModuleBackend backend, Func<Ke
         }
     }
 
-    /// <summary>Call it before the run's own write, which does not outdate it. A predecessor's write to that key still does.</summary>
-    public void NoteOwnKey(string key, string? value)
-    {
-        lock (_lock)
-        {
-            _store = Expect(_store, backend.Store, key, value);
-        }
-    }
-
-    /// <inheritdoc cref="NoteOwnKey"/>
-    public void NoteOwnOption(string key, string? value)
-    {
-        lock (_lock)
-        {
-            _options = Expect(_options, readOptions(), key, value);
-        }
-    }
-
     public void NoteOptionOfPredecessor()
     {
         lock (_lock)
@@ -60,9 +42,6 @@ internal sealed class LoadedState(string module, IModuleBackend backend, Func<Ke
             _comparesOptions = true;
         }
     }
-
-    private static KeySnapshot Expect(KeySnapshot loaded, KeySnapshot current, string key, string? value) =>
-        loaded.GetValueOrDefault(key) == current.GetValueOrDefault(key) ? loaded.With(key, value) : loaded;
 
     private bool HasChanged(ref KeySnapshot loaded, KeySnapshot current)
     {

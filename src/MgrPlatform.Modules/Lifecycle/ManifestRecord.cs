@@ -45,8 +45,7 @@ internal sealed record ManifestRecord(int Format, string Folder)
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
-[JsonSerializable(typeof(KeptLevel))]
-[JsonSerializable(typeof(LevelRecord))]
+[JsonSerializable(typeof(JsonFormRecord))]
 [JsonSerializable(typeof(ManifestRecord))]
 [JsonSerializable(typeof(StoreVersionRecord))]
 internal sealed partial class ManifestJson : JsonSerializerContext;

@@ -254,8 +254,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         }
     }
 
-    private Plugin ApplyRecords(Plugin found) =>
-        KeptLevel.Apply(ManifestRecord.RefuseIfMissing(found, Loaded?.Plugin, _env.Backend.Store), Loaded, _env.Backend.Store);
+    private Plugin ApplyRecords(Plugin found) => ManifestRecord.RefuseIfMissing(found, Loaded?.Plugin, _env.Backend.Store);
 
     /// <param name="Store">A strong reference would keep the replaced values of all modules in memory while this module is idle.</param>
     private sealed record SeenOptions(WeakReference<KeySnapshot> Store, KeySnapshot Stored, string Folder, KeySnapshot Seen);

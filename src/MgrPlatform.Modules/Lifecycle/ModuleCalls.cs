@@ -20,9 +20,6 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
     /// <summary>The code of this run. After an upgrade, the agent has a newer one.</summary>
     public Plugin Plugin => plugin;
 
-    /// <summary>It can differ from the plugin's, because source code may show its level only after the build.</summary>
-    public ModuleLevel Level { get; set; } = plugin.Level;
-
     public int Run => run;
 
     /// <summary>This run stays read-only until it ends, which happens after the manager has become active.</summary>

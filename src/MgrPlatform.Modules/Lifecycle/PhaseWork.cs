@@ -134,29 +134,12 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
 
         // If the run is stopped before it opens, this shows whether the migration has outdated what its constructor has read.
         calls.LoadedState ??= new LoadedState(agent.Name, shared.Env.Backend, () => agent.OptionsFor(run.Plugin));
-        try
-        {
-            await UntilExitAsync(run, calls.Changes.StoreDeferredAsync());
-        }
-        catch (Exception error) when (error is ModuleCallException or Commands.CommandException)
-        {
-            // The next constructor has no predecessor, so it gets the error itself and can handle it.
-            return LoadAgain(run, $"a write of its constructor was not stored: {error.Message}");
-        }
-
-        // The package can have been replaced while those writes were stored.
-        if (shared.Launcher.FindVeto(run.Plugin) is { } veto)
-        {
-            return LoadAgain(run, veto);
-        }
-
         calls.Changes.GiveTurn();
         var migration = _migration.RunIfDueAsync(run);
         await UntilExitAsync(run, migration);
 
         // Another load would end a debugging session.
-        var isOutdated = await migration || !calls.Changes.DroppedKeys.IsEmpty;
-        return isOutdated && !run.IsDebugged ? LoadAgain(run, "its constructor has seen the data before the migration") : null;
+        return await migration && !run.IsDebugged ? LoadAgain(run, "its constructor has seen the data before the migration") : null;
     }
 
     private ModuleInput.RunOutdated LoadAgain(ModuleRun run, string cause)
@@ -211,8 +194,7 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
             return false;
         }
 
-        // What it has in memory can depend on writes of its constructor that are never stored.
-        var hasState = await HandOver.ImportAsync(run);
-        return hasState || !changes.HasDeferredWrites || reason == ShutdownReason.Disable;
+        await HandOver.ImportAsync(run);
+        return true;
     }
 }

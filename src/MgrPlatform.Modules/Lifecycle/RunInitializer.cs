@@ -89,20 +89,13 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
                     isPermanent: true);
             }
 
-            declarations = declarations.WithLostCommands(start.Level);
             var isPartial = purpose == RunPurpose.Standby && start.Plugin.ServesStandby;
-            ImmutableArray<LevelUse> uses = [.. start.LevelUses, .. declarations.LevelUses, .. LevelAdvice.FindUnwatchedData(start.Plugin)];
-            var isStrict = start.Level.Has(LevelRule.StrictChecks);
-            string?[] notes =
-                [.. isStrict ? [] : start.Warnings, .. start.Notes, .. declarations.Notes, LevelAdvice.FindConflict(start.Level, uses)];
             return declarations with
             {
-                Level = start.Level,
-                LevelUses = uses,
                 Reason = agent.Secrets.Apply(declarations.Reason),
                 Json = isPartial ? [] : declarations.Json,
-                Warnings = [.. isStrict ? start.Warnings : [], .. declarations.Warnings.Select(warning => agent.Secrets.Apply(warning))],
-                Notes = [.. notes.OfType<string>().Select(note => agent.Secrets.Apply(note))],
+                Warnings = [.. start.Warnings, .. declarations.Warnings.Select(warning => agent.Secrets.Apply(warning))],
+                Notes = [.. start.Notes.Concat(declarations.Notes).Select(note => agent.Secrets.Apply(note))],
                 CompilerWarnings = [.. start.CompilerWarnings],
             };
         }

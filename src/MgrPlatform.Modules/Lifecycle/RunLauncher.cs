@@ -18,17 +18,26 @@ internal sealed class RunLauncher(HostEnvironment env, FeatureRegistry features,
 {
     private const int InitializeReserve = 8192; // For the members after 'store'.
 
+    /// <summary>The protocol promises this list to runners of other authors. Every module gets the same one.</summary>
+    private static readonly string[] Rules =
+    [
+        "strict_command_arguments", "strict_checks", "pack_skips_leftovers", "linked_data_reloads", "libraries_first", "json_attributes",
+        "complete_stored_values", "validation_attributes", "lost_commands", "deferred_writes", "published_files", "own_application",
+        "request_binding", "checked_conventions", "exclusive_changes", "undone_migrations", "command_results", "request_charset",
+        "declared_results", "sdk_mgr_module",
+    ];
+
     public StartSlots Slots { get; } = new(env.Options.ParallelStarts, env.Time);
 
     /// <summary>Runs that only describe a module have one number, and with it one socket.</summary>
     public SemaphoreSlim DescribeGate { get; } = new(1);
 
     /// <exception cref="RunnerStartException">The module would have to guess the form of its stored values.</exception>
-    public void RequireLevelRecord(Plugin plugin)
+    public void RequireJsonForm(Plugin plugin)
     {
-        if (plugin.Language == PluginLanguage.DotNet && LevelRecord.Records.FindProblem(env.Backend.Store, plugin.Name) is { } problem)
+        if (plugin.Language == PluginLanguage.DotNet && JsonFormRecord.Records.FindProblem(env.Backend.Store, plugin.Name) is { } problem)
         {
-            throw new RunnerStartException($"the form of its stored values is unknown, because {problem}; {LevelRecord.Remedy}");
+            throw new RunnerStartException($"the form of its stored values is unknown, because {problem}; {JsonFormRecord.Remedy}");
         }
     }
 
@@ -40,6 +49,7 @@ internal sealed class RunLauncher(HostEnvironment env, FeatureRegistry features,
         var store = env.Backend.Store;
         var data = new StoredData(store, plugin.Name);
         return features.FindPackageVeto(plugin)
+            ?? OutdatedCode.FindRefusal(plugin)
             ?? PendingChange.FindConflict(store, plugin)
             ?? StoreVersionRecord.FindConflict(store, plugin)
             ?? (data.NeedsCopy(plugin) && data.FindSizeProblem(env.Options.MaxStoreCopyBytes) is { } problem
@@ -68,7 +78,7 @@ internal sealed class RunLauncher(HostEnvironment env, FeatureRegistry features,
         writer.WritePropertyName("options");
         WritePairs(writer, options, StoreKey.PrefixOf(plugin.Name));
         NormalizedOptions.Write(writer, options.Below(StoreKey.PrefixOf(plugin.Name)));
-        WriteLevel(writer, start);
+        WriteBehavior(writer, plugin);
         var remaining = WriteStore(writer, plugin, runner, store);
         writer.WriteString("documents", plugin.IsCephPlugin ? "private" : "shared");
         if (runner is ChildRunner { MessageFolder: { } messages })
@@ -87,21 +97,17 @@ internal sealed class RunLauncher(HostEnvironment env, FeatureRegistry features,
         return remaining;
     }
 
-    private void WriteLevel(Utf8JsonWriter writer, RunnerStart start)
+    private void WriteBehavior(Utf8JsonWriter writer, Plugin plugin)
     {
         writer.WriteStartArray("rules");
-        foreach (var rule in start.Level.Rules)
-        {
-            writer.WriteStringValue(rule);
-        }
-
+        Array.ForEach(Rules, writer.WriteStringValue);
         writer.WriteEndArray();
-        if (start.Level.KeepsPlainValues)
+        if (plugin.IsCephPlugin)
         {
-            writer.WriteBoolean("keeps_plain_values", true);
+            writer.WriteBoolean("for_ceph_mgr", true);
         }
 
-        if (LevelRecord.Records.Find(env.Backend.Store, start.Plugin.Name).Value is { } record)
+        if (JsonFormRecord.Records.Find(env.Backend.Store, plugin.Name).Value is { } record)
         {
             writer.WriteString("stored_json", record.StoredJson);
         }

@@ -3,7 +3,6 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Sandbox;
 using Microsoft.Extensions.Logging;
@@ -11,8 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>The work of <see cref="RunPhase.Loading"/> for one run: it checks the plugin, starts the process, and constructs it.</summary>
-/// <param name="stoppedForWrite">The code whose last load was given up because its constructor wanted to write, if there is any.</param>
-internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEffect.StartRun order, Plugin? stoppedForWrite)
+internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEffect.StartRun order)
 {
     private Confinement? _confinement;
 
@@ -106,9 +104,8 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
             return new ModuleInput.RunUnable(order.Run, ModuleText.OneLine(missing));
         }
 
-        shared.Launcher.RequireLevelRecord(plugin);
+        shared.Launcher.RequireJsonForm(plugin);
         Runner = await runtime.StartAsync(start, cancellationToken);
-        Calls!.Level = start.Level;
         return await ConstructAsync(Runner, start, cancellationToken);
     }
 
@@ -141,37 +138,15 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
     private ModuleInput.RunNotStarted Blocked(Obstacle obstacle, string reason) =>
         new(order.Run, ModuleText.OneLine(reason), IsPermanent: false) { Obstacle = obstacle };
 
-    /// <summary>
-    /// Below level 0.9, modules expect the old code to survive a failed load. It is therefore stopped for a constructor's write only
-    /// if it can be started again, which is so when a package replaces other code.
-    /// </summary>
-    private ConstructorWrites ChooseWrites(Plugin plugin)
-    {
-        var installed = PackageRecords.Installations.Find(shared.Env.Backend.Store, agent.Name).Value?.Current;
-        var replacesOtherCode = installed?.Sha256 == Installation.ChecksumOf(plugin.Folder)
-            && agent.Runs.Loaded.Any(run => run.Plugin.Folder != plugin.Folder && run.Phase != RunPhase.Superseded);
-        if (replacesOtherCode || plugin.Level.Has(LevelRule.ExclusiveChanges))
-        {
-            return ConstructorWrites.LoadAlone;
-        }
-
-        return plugin.Level.Has(LevelRule.DeferredWrites) ? ConstructorWrites.Deferred : ConstructorWrites.AtOnce;
-    }
-
     private RunnerStart Plan(Plugin plugin)
     {
-        // Such a constructor still relies on a failed load storing nothing, also now that the old code was stopped for it.
-        var writes = ChooseWrites(plugin);
-        var keepsDeferring = writes == ConstructorWrites.Deferred && stoppedForWrite?.Folder == plugin.Folder && !IsDebugged;
         Calls = new ModuleCalls(shared.Features, agent, plugin, order.Run)
         {
             IsStandbyRun = order.Role == ModuleRole.ServesStandby,
-            Changes = new RunChanges(agent, order.Run, HasPredecessor || keepsDeferring)
+            Changes = new RunChanges(agent, order.Run, HasPredecessor)
             {
                 EarlierFence = shared.Clients.WhenFenced(agent.Name),
                 CanReachMonitors = () => agent.CanReachStore,
-                MayOverlap = plugin.Manifest is not { HasStoreVersion: true } && !plugin.Level.Has(LevelRule.ExclusiveChanges),
-                ConstructorWrites = writes,
             },
         };
         _confinement = IsDebugged ? null : shared.Sandboxes.Plan(plugin, agent.OptionsFor(plugin), agent.Log, agent.Account);
@@ -198,7 +173,6 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
             {
                 IsImportOnly = isImportOnly,
             };
-            agent.Writes.BeginLoad(order.Run);
         }
 
         var options = agent.OptionsFor(start.Plugin);

@@ -18,7 +18,6 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
     private readonly CancellationTokenSource _disposed = new();
     private volatile ModuleRun? _draining;
     private volatile int _lastRun;
-    private Plugin? _stoppedForWrite;
 
     public RunInitializer Initializer { get; } = new(agent, env, shared);
 
@@ -53,7 +52,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
             Phases.HandOver.Discard(); // This is a restart and no reload, so an exported state is out of date.
         }
 
-        var loader = new RunLoader(agent, shared, order, Interlocked.Exchange(ref _stoppedForWrite, null));
+        var loader = new RunLoader(agent, shared, order);
         var entry = new Entry(loader, CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token));
         _entries[order.Run] = entry;
         _lastRun = order.Run;
@@ -92,11 +91,6 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         if (entry.Loader.Run is not null)
         {
             agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, $"killing run {kill.Run}: {kill.Reason}");
-        }
-
-        if (entry.Loader.Calls is { Changes: { HasStoppedForWrite: true, ConstructorWrites: ConstructorWrites.LoadAlone } } calls)
-        {
-            _stoppedForWrite = calls.Plugin;
         }
 
         // A runner whose load has failed gets a moment to print its output. A constructor in progress must stop at once.

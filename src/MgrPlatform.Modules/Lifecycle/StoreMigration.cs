@@ -1,9 +1,6 @@
-using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
@@ -29,7 +26,7 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
         // A repeated step finds partly converted data, so the copy of the first attempt stays, and so does a refusal to be undone.
         var data = new StoredData(env.Backend.Store, run.Plugin.Name);
         var copy = data.IsMigrationUnfinished ? data.BeforeMigration : null;
-        var acceptsUndo = run.Plugin.Level.Has(LevelRule.UndoneMigrations) && (copy is null || data.Record.Value!.AcceptsUndo);
+        var acceptsUndo = copy is null || data.Record.Value!.AcceptsUndo;
         var version = StoreVersionRecord.VersionOf(run.Plugin);
         if (data.NeedsCopy(run.Plugin))
         {
@@ -39,15 +36,13 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
         var migrated = new StoreVersionRecord(StoreVersionRecord.CurrentFormat, version) { Copy = copy?.Upload, AcceptsUndo = acceptsUndo };
         log.Write(LogLevel.Information, ModuleLog.HostSource, $"migrating its stored data from version {from} to {version}");
         await StoreAsync(run, migrated with { MigratingFrom = from });
-        RestoreDroppedKeys(run);
         await CallStepAsync(run, from);
         var digest = copy is null ? null : new StoredData(env.Backend.Store, run.Plugin.Name).ComputeDigest();
         await StoreAsync(run, migrated with { Digest = digest });
         return true;
     }
 
-    private static Task WriteAsync(ModuleRun run, Func<Task> write) =>
-        run.Calls!.Changes.WriteAsync(write, key: null, size: 0, CancellationToken.None);
+    private static Task WriteAsync(ModuleRun run, Func<Task> write) => run.Calls!.Changes.WriteAsync(write, CancellationToken.None);
 
     private async Task<StoreCopy> CopyAsync(string module, string reason)
     {
@@ -55,14 +50,6 @@ internal sealed class StoreMigration(HostEnvironment env, ModuleLog log)
         var copy = await copies.UploadAsync(await copies.Store.ReadAsync(CancellationToken.None), reason, CancellationToken.None);
         await copies.UpdateAsync(copies.Record.With(copy), CancellationToken.None);
         return copy;
-    }
-
-    /// <summary>The run's copy of the store still has the values that its constructor wrote.</summary>
-    private void RestoreDroppedKeys(ModuleRun run)
-    {
-        var stored = run.Calls!.Changes.DroppedKeys.Keys.Select(
-            key => KeyValuePair.Create(key, env.Backend.Store.GetValueOrDefault(StoreKey.Of(run.Plugin.Name, key))));
-        PairChanges.Send(run.Runner, PairChanges.Store, stored);
     }
 
     private Task StoreAsync(ModuleRun run, StoreVersionRecord record) =>

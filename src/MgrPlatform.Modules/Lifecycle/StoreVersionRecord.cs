@@ -11,7 +11,7 @@ internal sealed record StoreVersionRecord(int Format, int Version, int? Migratin
 {
     public const int CurrentFormat = 1;
 
-    /// <summary>The record has this format while the data is half replaced, so that mgrp 0.8 does not start the module.</summary>
+    /// <summary>The record has this format while the data is half replaced, so that no manager starts the module.</summary>
     public const int ReplacingFormat = 2;
 
     public static readonly RecordSet<StoreVersionRecord> Records =
@@ -22,7 +22,7 @@ internal sealed record StoreVersionRecord(int Format, int Version, int? Migratin
             IsPurged = true,
         };
 
-    /// <summary>The upload of the copy that was made before the last migration. mgrp 0.8 drops this and the next members.</summary>
+    /// <summary>The upload of the copy that was made before the last migration.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Copy { get; init; }
 
@@ -30,7 +30,7 @@ internal sealed record StoreVersionRecord(int Format, int Version, int? Migratin
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Digest { get; init; }
 
-    /// <summary>That migration's code has <see cref="LevelRule.UndoneMigrations"/>. A manager may lack its package by now.</summary>
+    /// <summary>False if outdated code began that migration. Such code relies on it being repeated, and not undone.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AcceptsUndo { get; init; }
 

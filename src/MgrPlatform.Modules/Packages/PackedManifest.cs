@@ -4,34 +4,24 @@ using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Packages;
 
-/// <summary>The manifest of a package: the author's, with records of the level that it names and of the SDK that it needs.</summary>
+/// <summary>The manifest of a package: the author's, with the fields that tell other managers how to treat it.</summary>
 public static class PackedManifest
 {
-    /// <param name="level">Null if the manifest names none.</param>
-    /// <param name="isLevelLast">See <see cref="ModuleLevel.MustEndManifest"/>.</param>
     /// <param name="sdk">See <see cref="NeededSdk"/>.</param>
-    public static void Write(string source, (string Name, string Value)? level, bool isLevelLast, string? sdk, string target)
+    public static void Write(Plugin plugin, string source, string? sdk, string target)
     {
         using var file = File.Create(target);
         var readable = new JsonWriterOptions { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
         using var writer = new Utf8JsonWriter(file, readable);
         writer.WriteStartObject();
-        if (level is { } first && !isLevelLast)
-        {
-            writer.WriteString(first.Name, first.Value);
-        }
-
         ReadOtherFields(source).ForEach(field => field.WriteTo(writer));
         if (sdk is not null)
         {
             writer.WriteString(NeededSdk.Field, sdk);
         }
 
-        if (level is { } last && isLevelLast)
-        {
-            writer.WriteString(last.Name, last.Value);
-        }
-
+        // A manager of 0.10.0 needs a level, which for a module of ceph-mgr is the one that it gives Ceph's own modules.
+        writer.WriteString(OutdatedCode.LevelField, plugin.IsCephPlugin ? "0.7" : OutdatedCode.CurrentLevel);
         writer.WriteEndObject();
     }
 
@@ -40,7 +30,7 @@ public static class PackedManifest
     {
         var first = ReadOtherFields(Path.Combine(one.Folder, PluginManifest.FileName));
         var second = ReadOtherFields(Path.Combine(other.Folder, PluginManifest.FileName));
-        return one.Level.Name == other.Level.Name && first.Count == second.Count
+        return OutdatedCode.FindRefusal(one) == OutdatedCode.FindRefusal(other) && first.Count == second.Count
             && first.Zip(second, static (a, b) => a.Name == b.Name && JsonElement.DeepEquals(a.Value, b.Value)).All(static same => same);
     }
 
@@ -48,6 +38,6 @@ public static class PackedManifest
     {
         var lenient = new JsonDocumentOptions { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
         var fields = JsonElement.Parse(File.ReadAllText(path), lenient).EnumerateObject();
-        return [.. fields.Where(static field => field.Name is not (ModuleLevel.Field or ModuleLevel.SchemaField or NeededSdk.Field))];
+        return [.. fields.Where(static field => field.Name is not (OutdatedCode.LevelField or OutdatedCode.SchemaField or NeededSdk.Field))];
     }
 }

@@ -60,7 +60,7 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
             // Matched against the run that handles it: an upgrade may have changed the route's permission.
             var match = RouteMatch.Find(agent.Name, [.. run.Declarations.All<RouteDeclaration>()], request.Method, request.Path);
             Authorize(request, match.Route, guardWrite);
-            if ((run.Calls?.Level ?? run.Plugin.Level).Has(LevelRule.RequestCharset) && request.ConvertToUtf8() is { } refusal)
+            if (request.ConvertToUtf8() is { } refusal)
             {
                 return refusal;
             }

@@ -21,8 +21,7 @@ public sealed record RunnerStart(
     /// <summary>The number of a run that only reads a module's declarations. Regular runs count from 1.</summary>
     public const int DescribingRun = 0;
 
-    // Boxed, because a runtime may set them on a copy of this record.
-    private readonly StrongBox<ModuleLevel> _level = new(Plugin.Level);
+    // Boxed, because a runtime may set it on a copy of this record.
     private readonly StrongBox<string> _folder = new(Plugin.Folder);
 
     /// <summary>The numbers of the module's runs that still need their files.</summary>
@@ -51,11 +50,6 @@ public sealed record RunnerStart(
     /// <summary>The directory that the module sees as its own. The runtime sets it to a project's published files.</summary>
     internal string Folder { get => _folder.Value!; set => _folder.Value = value; }
 
-    /// <summary>The runtime sets it again after a build, because only the assembly may show the level.</summary>
-    internal ModuleLevel Level { get => _level.Value!; set => _level.Value = value; }
-
-    internal List<LevelUse> LevelUses { get; } = [];
-
     /// <summary>Whether the run is trusted like the manager's own code. A module that is not enabled is never trusted.</summary>
     internal bool HasHostIsolation => Plugin.IsInHost && Run != DescribingRun && Confinement is null && !UsesDebugger;
 
@@ -65,6 +59,5 @@ public sealed record RunnerStart(
     {
         Warnings.AddRange(review.Warnings);
         Notes.AddRange(review.Notes);
-        LevelUses.AddRange(review.Uses);
     }
 }

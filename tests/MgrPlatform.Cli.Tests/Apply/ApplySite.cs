@@ -45,7 +45,7 @@ internal sealed class ApplySite : IAsyncDisposable
         var source = Directory.CreateDirectory(Path.Combine(_folder, name)).FullName;
         var manifest = $$"""{"name": "{{name}}", "version": "{{version}}", "language": "python", "sandbox": {} {{fields}} }""";
         var code = template.Replace("NAME", name, StringComparison.Ordinal).Replace("VERSION", version, StringComparison.Ordinal);
-        File.WriteAllText(Path.Combine(source, "plugin.json"), TestManifest.WithLevel(manifest));
+        File.WriteAllText(Path.Combine(source, "plugin.json"), manifest);
         File.WriteAllText(Path.Combine(source, "module.py"), code);
         var files = Directory.GetFiles(source).ToDictionary(static file => Path.GetFileName(file));
         PackageWriter.Write(PluginCatalog.Read(source), files, _folder);

@@ -10,7 +10,7 @@ namespace MgrPlatform.Cli.Tests.Apply;
 public sealed class ApplyUpgradeTests : IAsyncDisposable
 {
     private const string Store = """, "capabilities": {"store": ["*"]}""";
-    private const string NewStore = $""", "store_version": 2, "level": "0.9"{Store}""";
+    private const string NewStore = $""", "store_version": 2{Store}""";
 
     private const string OldCode = """
         import time

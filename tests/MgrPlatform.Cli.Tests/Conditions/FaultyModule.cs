@@ -100,5 +100,5 @@ internal sealed class FaultyModule(ModuleHosts hosts, string host, string name)
          "capabilities": {"store": ["*"]}, "limits": {"start_timeout_s": 300}}
         """);
 
-    private void Write(string file, string text) => File.WriteAllText(Path.Combine(Folder, file), TestManifest.Complete(file, text));
+    private void Write(string file, string text) => File.WriteAllText(Path.Combine(Folder, file), text);
 }

@@ -302,7 +302,7 @@ public sealed partial class RemedyTests(ModuleHosts hosts) : IClassFixture<Modul
         var manifest = $$"""
             {"name": "{{module}}", "version": "{{version}}", "language": "python", {{fields}} "capabilities": {"commands": ["osd set"]} }
             """;
-        await File.WriteAllTextAsync(Path.Combine(folder, "plugin.json"), TestManifest.WithLevel(manifest), Token);
+        await File.WriteAllTextAsync(Path.Combine(folder, "plugin.json"), manifest, Token);
         await File.WriteAllTextAsync(Path.Combine(folder, "module.py"), Code.Replace("NAME", module, StringComparison.Ordinal), Token);
         var pack = await ToolRun.RunMgrpAsync(hosts.Folder, "module", "pack", folder, "--no-check");
         Assert.True(pack.ExitCode == 0, pack.Everything);

@@ -17,7 +17,7 @@ public sealed class PluginFilesTests : IDisposable
 
     public PluginFilesTests()
     {
-        var manifest = TestManifest.WithLevel("""{"name": "hello", "version": "1.0.0", "language": "python"}""");
+        var manifest = """{"name": "hello", "version": "1.0.0", "language": "python"}""";
         Write("plugin.json", Encoding.UTF8.GetBytes(manifest));
         Write("module.py", []);
     }

@@ -20,7 +20,7 @@ internal sealed class PluginFolder : IDisposable
 
     public string Path => $"{Parent}/hello";
 
-    public void Write(string file, string text = "") => File.WriteAllText(Prepare(file), TestManifest.Complete(file, text));
+    public void Write(string file, string text = "") => File.WriteAllText(Prepare(file), text);
 
     public void Link(string link, string target) => File.CreateSymbolicLink(Prepare(link), target);
 

@@ -29,13 +29,13 @@ public sealed class AllowCommandTests : IDisposable
                 return "pong"
         """;
 
-    private static readonly string Original = TestManifest.WithLevel("""
+    private static readonly string Original = """
         {"name": "probe", "language": "python", "sandbox": {}, "version": "1.0.0", "version": "1.0.1",
           "capabilities": {
             "documents": ["osd_map"] // For the OSDs.
           }
         }
-        """);
+        """;
 
     private readonly string _parent = Directory.CreateTempSubdirectory("mgrp-").FullName;
 

@@ -295,5 +295,5 @@ public sealed class CheckCommandTests
     private Task<ToolRun> CheckAsync() =>
         ToolRun.RunMgrpAsync(_folder, "module", "check", _folder);
 
-    private void WriteManifest(string text) => File.WriteAllText(Path.Combine(_folder, "plugin.json"), TestManifest.WithLevel(text));
+    private void WriteManifest(string text) => File.WriteAllText(Path.Combine(_folder, "plugin.json"), text);
 }

@@ -61,7 +61,7 @@ public sealed class HandlerTrialTests
                 def wipe(self):
                     raise AssertionError()
             """;
-        File.WriteAllText(Path.Combine(folder, "plugin.json"), TestManifest.WithLevel(manifest));
+        File.WriteAllText(Path.Combine(folder, "plugin.json"), manifest);
         await File.WriteAllTextAsync(Path.Combine(folder, "module.py"), code, TestContext.Current.CancellationToken);
 
         var run = await ToolRun.RunMgrpAsync(folder, "module", "check", folder);

@@ -55,7 +55,6 @@ internal sealed record LoadCase(string Name, LoadCase.Outcome Verdict, string Me
         new("misspelled", Outcome.HasErrors, "did you mean 'secret'") { Members = "MODULE_OPTIONS = [{'name': 'a', 'secrets': True}]" },
         new("document", Outcome.HasErrors, "unknown document 'osdmap'") { Fields = """, "capabilities": {"documents": ["osdmap"]}""" },
         new("bare", Outcome.HasErrors, "lost is not a command") { Members = Bare },
-        new("released", Outcome.Runs, "lost is not a command") { Members = Bare, Level = "0.7" },
         new("unable", Outcome.CannotRunHere, "no tape robot") { Members = Unable },
         new("forced", Outcome.CannotRunHere, "no tape robot") { Fields = null, Members = Unable },
         new("syntax", Outcome.DoesNotLoad, "SyntaxError") { Members = "def broken(:" },
@@ -69,8 +68,6 @@ internal sealed record LoadCase(string Name, LoadCase.Outcome Verdict, string Me
     public string[] Options { get; private init; } = [];
 
     private string Folder { get; init; } = Name;
-
-    private string Level { get; init; } = ModuleLevel.Newest;
 
     /// <summary>The end of the manifest; null for a ceph-mgr module.</summary>
     private string? Fields { get; init; } = "";
@@ -90,7 +87,7 @@ internal sealed record LoadCase(string Name, LoadCase.Outcome Verdict, string Me
         File.WriteAllText(Path.Combine(folder, file), code.Replace("NAME", Name, StringComparison.Ordinal));
         if (Fields is not null)
         {
-            var manifest = $$"""{"name": "{{Name}}", "version": "1.0.0", "level": "{{Level}}", "language": "{{language}}"{{Fields}} }""";
+            var manifest = $$"""{"name": "{{Name}}", "version": "1.0.0", "language": "{{language}}"{{Fields}} }""";
             File.WriteAllText(Path.Combine(folder, "plugin.json"), manifest);
         }
 

@@ -7,7 +7,7 @@ namespace MgrPlatform.Cli.Tests.Plugins;
 
 public sealed class ManifestEditorTests
 {
-    private static readonly string Head = "\uFEFF" + TestManifest.WithLevel("""{"name": "a", /* é */ "language": "python"}""")[..^1];
+    private static readonly string Head = "\uFEFF" + """{"name": "a", /* é */ "language": "python"}"""[..^1];
 
     // Single quotes stand for double quotes.
     [Theory]

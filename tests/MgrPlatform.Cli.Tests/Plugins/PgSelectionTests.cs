@@ -32,7 +32,7 @@ public sealed class PgSelectionTests
     public async Task A_module_selects_fields_in_a_test_cluster_and_after_a_failover()
     {
         var folder = Directory.CreateTempSubdirectory("mgrp-").CreateSubdirectory("probe").FullName;
-        File.WriteAllText(Path.Combine(folder, "plugin.json"), TestManifest.WithLevel(Manifest));
+        File.WriteAllText(Path.Combine(folder, "plugin.json"), Manifest);
         File.WriteAllText(Path.Combine(folder, "module.py"), Code);
         await using var cluster = await Cluster.StartAsync(folder);
         async Task<string> FirstAsync(string fields) => (await cluster.CephAsync($"first {fields}")).Trim();

@@ -102,12 +102,12 @@ public sealed class StoreFlagTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_only_warns_that_a_write_before_the_migration_is_dropped()
+    public async Task A_write_before_the_migration_fails_the_check()
     {
         const string Constructor = "\n    def __init__(self, *a): super().__init__(*a); self.set_store('a', 'b')";
         File.AppendAllText(Path.Combine(Plugin, "module.py"), Constructor);
 
-        Expect(0, "before its migration is not stored, such as the key 'a'", await CheckAsync());
+        Expect(1, "'a' cannot be written before the stored data is migrated", await CheckAsync());
     }
 
     [Fact]
@@ -155,7 +155,7 @@ public sealed class StoreFlagTests : IDisposable
 
     private void WriteManifest(string keys) => File.WriteAllText(
         Path.Combine(Plugin, "plugin.json"),
-        $$"""{"name": "m", "language": "python", "level": "0.8", "store_version": 2, "capabilities": {"store": ["{{keys}}"]} }""");
+        $$"""{"name": "m", "language": "python", "store_version": 2, "capabilities": {"store": ["{{keys}}"]} }""");
 
     private void WriteExport(int version, string key)
     {

@@ -270,5 +270,5 @@ public sealed class TestClusterTests
     private static async Task FailsAsync(Task call, string message) =>
         Assert.Contains(message, (await Assert.ThrowsAsync<ClusterException>(() => call)).Message, StringComparison.Ordinal);
 
-    private void WriteManifest(string text) => File.WriteAllText(Path.Combine(_folder, "plugin.json"), TestManifest.WithLevel(text));
+    private void WriteManifest(string text) => File.WriteAllText(Path.Combine(_folder, "plugin.json"), text);
 }

@@ -25,7 +25,6 @@ internal sealed class Placeholders(
         "$env" => environment[argument.GetValue<string>()]?.DeepClone(),
         "$captured" => captured()[argument.GetValue<string>()]?.DeepClone(),
         "$repeat" => Repeat(argument),
-        "$rules" => Levels.RulesOf(argument.GetValue<string>()),
         "$file" => JsonValue.Create(WriteFile(argument.GetValue<string>())),
         _ => throw new FormatException($"a host message has no form \"{form}\""),
     };

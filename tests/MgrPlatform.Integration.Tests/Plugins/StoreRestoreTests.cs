@@ -29,7 +29,7 @@ public sealed class StoreRestoreTests
             cluster.Folder,
             "2.0.0",
             more: "def migrate_store(self, old): [self.set_store(key, 'half') for key in ('city', 'raw', 'new')]; 1 / 0",
-            fields: """ "store_version": 2, "level": "0.9", "capabilities": {"store": ["*"]} """);
+            fields: """ "store_version": 2, "capabilities": {"store": ["*"]} """);
         Assert.Equal(0, (await CephAsync($"module import hello -i {file}")).ExitCode);
         Assert.Equal(0, (await CephAsync($"module install -i {TestPackage.Make(cluster.Folder, "1.0.0")}")).ExitCode);
 

@@ -43,7 +43,7 @@ public sealed class UnequalManagersTests
         var folder = plugins.CreateSubdirectory("slowosds").FullName;
         await File.WriteAllTextAsync(Path.Combine(folder, "module.py"), Module, Token);
         const string Manifest = """{"name": "slowosds", "language": "python"}""";
-        await File.WriteAllTextAsync(Path.Combine(folder, "plugin.json"), TestManifest.WithLevel(Manifest), Token);
+        await File.WriteAllTextAsync(Path.Combine(folder, "plugin.json"), Manifest, Token);
         await cluster.AskAsync("mgr", "module", "enable", "slowosds", "--force");
         await cluster.AskAsync("config", "set", "mgr", "ms_bind_port_min", "26700");
         await cluster.AskAsync("config", "set", "mgr", "ms_bind_port_max", "26799");

@@ -79,14 +79,13 @@ internal sealed record Expectation
 
         // A repeated step finds partly migrated data, so the copy of the first attempt stays the one to return to.
         var before = Data.MigratingFrom is null ? null : Migration?.Before;
-        var acceptsUndo = !code.HasReleasedLevel && (before is null || Migration!.AcceptsUndo);
         var isCopied = keepsCopy && before is null && Data.Version < code.StoreVersion;
         return
         [
             (isCopied ? Keep(Data, isRedundant: false) : this) with
             {
                 Data = new Data(Data.Keys, code.StoreVersion, Data.MigratingFrom ?? Data.Version),
-                Migration = new LastMigration(isCopied ? Data : before, acceptsUndo),
+                Migration = new LastMigration(isCopied ? Data : before),
             },
         ];
     }
@@ -212,7 +211,7 @@ internal sealed record Expectation
     }
 
     private Data? FindUndoCopy(Code code) =>
-        Migration is { AcceptsUndo: true, Before: { } before } && before.Version <= code.StoreVersion ? before : null;
+        Migration is { Before: { } before } && before.Version <= code.StoreVersion ? before : null;
 
     private Expectation Restore(Data restored, bool keepsCopy, bool isLeftover) =>
         WithCopies(AllCopies.Select(copy => copy.Data == restored ? copy with { IsRedundant = true } : copy))
@@ -243,5 +242,5 @@ internal sealed record Expectation
 
     /// <param name="Before">Its copy; null if it has none.</param>
     /// <param name="Result">The keys at its end.</param>
-    public sealed record LastMigration(Data? Before, bool AcceptsUndo, string? Result = null);
+    public sealed record LastMigration(Data? Before, string? Result = null);
 }

@@ -9,8 +9,7 @@ internal static class DataScripts
 {
     public static IEnumerable<(string, Func<Script, Task>)> All =>
     [
-        ("a half-done migration of level 0.8 needs --restore-data, and is kept", HalfDoneAtReleasedLevelAsync),
-        ("a plain rollback undoes a half-done migration of level 0.9, and keeps it", HalfDoneAsync),
+        ("a plain rollback undoes a half-done migration, and keeps it", HalfDoneAsync),
         ("an automatic undo keeps the leftovers of the migration", LeftoversAsync),
         ("an import numbers the half-done migration that it replaces last", ImportOverHalfDoneAsync),
         ("a restore takes the newest readable copy, and keeps what it replaces", RestoreAsync),
@@ -28,19 +27,6 @@ internal static class DataScripts
         ("a purge survives a failover", InterruptedPurgeAsync),
         ("a purge reports an error of the monitors", FailedPurgeAsync),
     ];
-
-    private static async Task HalfDoneAtReleasedLevelAsync(Script s)
-    {
-        var (first, second) = (s.Version(), s.FailingMigration(storeVersion: 2, Code.DeferringLevel));
-        await s.InstallAsync(first);
-        await s.FailAsync(new Order.Upgrade(second), Errno.Invalid);
-        await s.FailAsync(new Order.Rollback(Module), Errno.PermissionDenied);
-        await s.FailAsync(new Order.Upgrade(first), Errno.PermissionDenied);
-        var halfDone = (await s.SettleAsync(second)).Data;
-        await s.SucceedAsync(new Order.Rollback(Module) { RestoresData = true });
-        var seen = await s.SettleAsync(first);
-        Expect(seen.Copies.SequenceEqual([seen.Data, halfDone]), "the restored data, and then the partly migrated data", seen);
-    }
 
     private static async Task HalfDoneAsync(Script s)
     {

@@ -14,7 +14,7 @@ internal static class DecisionScripts
         ("only the copy of the unfinished migration is restored without a flag", OlderCopyAsync),
         ("a refused rollback does not stop the module", RefusalAsync),
         ("a refused undo does not stop the module", RefusedUndoAsync),
-        ("a migration that began at level 0.8 is not undone after a version of level 0.9", MixedLevelsAsync),
+        ("a second failed migration keeps the copy of the first", TwoFailedMigrationsAsync),
         ("a restore is not watched", UnwatchedRestoreAsync),
         ("a restore stays although its code does not load", BrokenRestoreAsync),
         ("code that does not load leaves the old run running", BrokenUpgradeAsync),
@@ -89,15 +89,16 @@ internal static class DecisionScripts
         Expect(s.Serving == run, "the same run", s.Serving);
     }
 
-    private static async Task MixedLevelsAsync(Script s)
+    private static async Task TwoFailedMigrationsAsync(Script s)
     {
         var first = s.Version();
         await s.InstallAsync(first);
-        await s.FailAsync(new Order.Upgrade(s.FailingMigration(storeVersion: 2, Code.DeferringLevel)), Errno.Invalid);
+        await s.FailAsync(new Order.Upgrade(s.FailingMigration(storeVersion: 2)) { WatchSeconds = 0 }, Errno.Invalid);
         await s.FailAsync(new Order.Upgrade(s.FailingMigration(storeVersion: 3)) { WatchSeconds = 0 }, Errno.Invalid);
         var seen = await s.SettleAsync();
         Expect(seen is { Data.Version: 3, Copies: [{ Version: 1 }] }, "only the copy of the first attempt", seen);
-        await s.FailAsync(new Order.Upgrade(first), Errno.PermissionDenied);
+        await s.SucceedAsync(new Order.Upgrade(first));
+        await s.SettleAsync(first);
     }
 
     private static async Task UnwatchedRestoreAsync(Script s)

@@ -16,7 +16,6 @@ internal static class HostScripts
         ("an import is judged by the installed package, and not by the previous one", ImportOnPreviousPackageAsync),
         ("a warm run of a package that the cluster has dropped does not start", DroppedPackageAsync),
         ("a run that waits for its predecessor does not start after its rollback", RollbackBeforeStartAsync),
-        ("a run that stores its deferred writes does not start after its rollback", RollbackDuringDeferredWritesAsync),
         ("a module fails while 'module wait' waits for the monitors", FailureDuringWaitAsync),
         ("a standby becomes active while its warm run saves old state", WarmShutdownAsync),
         ("a manager with a bad disk decides to fail over during a long monitor outage", YieldInOutageAsync),
@@ -86,16 +85,6 @@ internal static class HostScripts
         var shutdown = s.Hold("notes 1 shutdown");
         _ = s.Send(new Order.Upgrade(s.Version(change: static code => code with { Option = "1" })) { WatchSeconds = 0 });
         await RollBackAtAsync(s, shutdown);
-    }
-
-    private static async Task RollbackDuringDeferredWritesAsync(Script s)
-    {
-        await s.InstallAsync(
-            s.Version(),
-            s.Version(change: static code => code with { Option = "1", Level = Code.DeferringLevel, WritesWhileLoading = true }));
-        var write = s.Hold("set mgr/notes/loaded");
-        _ = s.World.Operator.ReloadAsync(s.Active, Module);
-        await RollBackAtAsync(s, write);
     }
 
     /// <summary>Version 1 is slow to load, so version 2 could start meanwhile. The rule for dropped versions applies.</summary>

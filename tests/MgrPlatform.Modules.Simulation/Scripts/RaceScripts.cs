@@ -7,8 +7,6 @@ namespace MgrPlatform.Modules.Simulation.Scripts;
 /// <summary>A run writes or migrates just while a command or the watch decides about its data.</summary>
 internal static class RaceScripts
 {
-    private static readonly string[] Levels = [Code.ImmediateLevel, Code.DeferringLevel, Code.ExclusiveLevel];
-
     public static IEnumerable<(string, Func<Script, Task>)> All =>
     [
         ("a command writes while the watch decides to restore the copy", WriteDuringDecisionAsync),
@@ -16,11 +14,9 @@ internal static class RaceScripts
         ("a migration begins while the watch decides to undo", MigrationDuringUndoAsync),
         ("a migration finishes while a rollback prepares to restore its copy", MigrationEndsDuringRollbackAsync),
         ("older code is committed just before a migration begins and the manager fails over", OlderCodeBeforeMigrationAsync),
-        .. Levels.Select(static level => (
-            $"a constructor of level {level} converts the store while the old run writes",
-            (Func<Script, Task>)(s => ConvertingConstructorAsync(s, level)))),
-        ("a constructor of level 0.7 converts the store between two calls of the old run", IdleConversionAsync),
-        ("a constructor of level 0.7 in a plugin directory waits for a call of the old run", DirectoryConversionAsync),
+        ("a constructor converts the store while the old run writes", ConvertingConstructorAsync),
+        ("a constructor converts the store between two calls of the old run", IdleConversionAsync),
+        ("a constructor in a plugin directory waits for a call of the old run", DirectoryConversionAsync),
         ("an upgrade and a reload lose no call", NoLostCallAsync),
     ];
 
@@ -116,16 +112,16 @@ internal static class RaceScripts
         await s.SettleAsync();
     }
 
-    private static async Task ConvertingConstructorAsync(Script s, string level)
+    private static async Task ConvertingConstructorAsync(Script s)
     {
         s.Traits = Traits.Package | Traits.ConvertsWhileLoading;
-        await s.SucceedAsync(new Order.Upgrade(s.Version(change: code => code with { Level = level })) { IsFirst = true });
+        await s.SucceedAsync(new Order.Upgrade(s.Version()) { IsFirst = true });
         await s.AddAsync();
         var command = s.Hold("notes 1 command");
         var call = s.Call();
         await s.ReachAsync(command);
         var load = s.Hold("notes 2 initialize");
-        var upgrade = s.Send(new Order.Upgrade(s.Version(change: code => code with { Level = level })));
+        var upgrade = s.Send(new Order.Upgrade(s.Version()));
         await s.ReachAsync(load);
         load.Release();
         await s.ReleaseLaterAsync(command, seconds: 3);
@@ -137,9 +133,9 @@ internal static class RaceScripts
     private static async Task IdleConversionAsync(Script s)
     {
         s.Traits = Traits.Package | Traits.ConvertsWhileLoading;
-        await s.SucceedAsync(new Order.Upgrade(s.Version(change: AtImmediateLevel)) { IsFirst = true });
+        await s.SucceedAsync(new Order.Upgrade(s.Version()) { IsFirst = true });
         var load = s.Hold("notes 2 initialize done");
-        var upgrade = s.Send(new Order.Upgrade(s.Version(change: AtImmediateLevel)));
+        var upgrade = s.Send(new Order.Upgrade(s.Version()));
         await s.ReachAsync(load);
         var call = s.Call();
         await s.ReleaseLaterAsync(load, seconds: 1);
@@ -151,19 +147,17 @@ internal static class RaceScripts
     private static async Task DirectoryConversionAsync(Script s)
     {
         s.Traits = Traits.ConvertsWhileLoading;
-        await s.SaveAsync(s.Version(change: AtImmediateLevel));
+        await s.SaveAsync(s.Version());
         var command = s.Hold("notes 1 command");
         var call = s.Call();
         await s.ReachAsync(command);
-        s.World.Operator.Publish(s.Version(change: AtImmediateLevel));
+        s.World.Operator.Publish(s.Version());
         _ = s.World.Operator.ReloadAsync(s.Active, Module);
         await s.ReleaseLaterAsync(command, seconds: 3);
         await s.ReplyAsync(call, errno: 0);
         await s.UntilAsync(() => s.Serving?.Code.Version == 2, "the start of version 2");
         await s.AddAsync();
     }
-
-    private static Code AtImmediateLevel(Code code) => code with { Level = Code.ImmediateLevel };
 
     private static async Task NoLostCallAsync(Script s)
     {

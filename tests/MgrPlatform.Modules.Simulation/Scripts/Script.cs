@@ -75,14 +75,13 @@ internal sealed class Script(World world)
         var code = new Code(Module, Traits, number)
         {
             StoreVersion = storeVersion,
-            HasStoreVersion = storeVersion > 1,
             Option = Traits.HasFlag(Traits.Package) ? $"{number}" : null,
         };
         return world.Operator.Register(change?.Invoke(code) ?? code);
     }
 
-    public Code FailingMigration(int storeVersion, string level = Code.ExclusiveLevel) =>
-        Version(storeVersion, code => code with { Migration = Migration.FailsAfterWrites, Level = level });
+    public Code FailingMigration(int storeVersion) =>
+        Version(storeVersion, code => code with { Migration = Migration.FailsAfterWrites });
 
     public Order.Import Import(int storeVersion = 1, int? migratingFrom = null) =>
         new(Module, ExportFile.Of(Module, storeVersion, number: 100 * ++_files, migratingFrom));

@@ -14,7 +14,7 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
 
     public ArgumentConversionTests()
     {
-        _sender = _host.Add("sender", new PluginCapabilities { Commands = ["*"] }, "0.7");
+        _sender = _host.Add("sender", new PluginCapabilities { Commands = ["*"] });
         _host.Backend.Reply = static (_, command) => CommandResult.Success(command.ToJsonString().Replace('"', '\''));
     }
 
@@ -174,21 +174,17 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     [InlineData("log last", "'num':0")]
     [InlineData("osd blocklist", "'blacklistop':'add','addr':'10.0.0.1:0/0'")]
     [InlineData("osd erasure-code-profile rm", @"'name':'ec2\u002B1'")]
-    public async Task An_older_level_sends_what_only_Cephs_CLI_refuses_and_logs_it_once(string prefix, string given)
+    public async Task What_Cephs_CLI_refuses_is_not_sent(string prefix, string given)
     {
-        var older = AddOlder();
-        await SendAsync("mon.", prefix, given, older);
-
-        Assert.Equal($"{{'prefix':'{prefix}',{given}}}", $"{(await SendAsync("mon.", prefix, given, older))["stdout"]}");
-        Assert.Contains($"of '{prefix}'", Assert.Single(older.Log.Tail(10)).Text, StringComparison.Ordinal);
         Assert.Equal(-22, (int)(await SendAsync("mon.", prefix, given))["retval"]!);
+        Assert.Empty(_host.Backend.Sent);
     }
 
     [Theory]
     [InlineData("'id':0,'weight':'heavy'")]
     [InlineData("'id':0,'weight':'nan'")]
-    public async Task An_older_level_still_needs_the_right_type(string given) =>
-        Assert.EndsWith("must be a number, 0 to 1", $"{(await SendAsync("mon.", "osd reweight", given, AddOlder()))["stderr"]}");
+    public async Task An_argument_needs_the_right_type(string given) =>
+        Assert.EndsWith("must be a number, 0 to 1", $"{(await SendAsync("mon.", "osd reweight", given))["stderr"]}");
 
     [Theory]
     [InlineData("mds.a", "client evict", "'filters':[]")]
@@ -201,8 +197,8 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     [InlineData("mon.", "osd reweight", "'id':0")]
     public async Task No_module_can_send_an_empty_value_that_does_harm(string target, string prefix, string given)
     {
-        var gateway = _host.Add("gateway", new PluginCapabilities { Commands = ["*"], CallRoutes = true }, "0.7");
-        foreach (var sender in new[] { _sender, AddOlder(), gateway, _host.Add("ceph", PluginCapabilities.Unrestricted) })
+        var gateway = _host.Add("gateway", new PluginCapabilities { Commands = ["*"], CallRoutes = true });
+        foreach (var sender in new[] { _sender, gateway, _host.Add("ceph", PluginCapabilities.Unrestricted) })
         {
             Assert.StartsWith("the argument", $"{(await SendAsync(target, prefix, given, sender))["stderr"]}");
         }
@@ -216,23 +212,22 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     [InlineData("osd pool set", "name=var,type=CephChoices,strings=later", "'pool':'a','var':'pg_num_actual','val':8", 0)]
     [InlineData("osd pause", "name=reason,type=CephString", "'format':'json'", -22)]
     [InlineData("a later command", "name=mode,type=CephChoices,strings=a|b", "'mode':'c'", -22)]
-    public async Task The_target_decides_but_adds_no_refusal_at_an_older_level(string prefix, string declared, string given, int code)
+    public async Task The_target_decides(string prefix, string declared, string given, int code)
     {
         var table = CommandTable.Empty.With(CommandTable.ClusterOwner, [new CommandDeclaration($"{prefix} {declared}", "", "rw")]).Table;
         _host.Backend.Descriptions = Task.FromResult<CommandTable?>(table);
 
         Assert.Equal(code, (int)(await SendAsync("mon.", prefix, given))["retval"]!);
-        Assert.Equal(0, (int)(await SendAsync("mon.", prefix, given, AddOlder()))["retval"]!);
     }
 
     [Fact]
-    public async Task An_older_level_keeps_the_range_that_only_the_target_declares()
+    public async Task A_range_that_only_the_target_declares_applies()
     {
         var declaration = new CommandDeclaration("a later command name=ratio,type=CephFloat,range=0|1", "", "rw");
         var table = CommandTable.Empty.With(CommandTable.ClusterOwner, [declaration]).Table;
         _host.Backend.Descriptions = Task.FromResult<CommandTable?>(table);
 
-        Assert.Equal(-22, (int)(await SendAsync("mon.", "a later command", "'ratio':2", AddOlder()))["retval"]!);
+        Assert.Equal(-22, (int)(await SendAsync("mon.", "a later command", "'ratio':2"))["retval"]!);
     }
 
     [Fact]
@@ -250,8 +245,6 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
         var sent = _host.Backend.Sent.Select(static sent => $"{sent.Command["prefix"]}");
         Assert.Equal(["perf dump", .. prefixes], sent);
     }
-
-    private ModuleAgent AddOlder() => _host.Add("older", new PluginCapabilities { Commands = ["*"] });
 
     private Task<JsonNode> SendLineAsync(ModuleAgent sender, string line) => _host.CallAsync(
         sender, "send_command", new JsonObject { ["cmd"] = new JsonObject { ["prefix"] = line }, ["is_line"] = true }.ToJsonString());

@@ -166,7 +166,7 @@ public sealed class CallGuardTests : IAsyncLifetime
         var agent = _host.Add("caller");
         Assert.Throws<ArgumentException>(() => Table.Add("direct", CallEffect.OwnData, Needs.Nothing, static (_, _) => null));
 
-        var write = new CallPlan.OwnWrite(static () => throw new NotSupportedException(), "key", Size: 0);
+        var write = new CallPlan.OwnWrite(static () => throw new NotSupportedException());
         Table.AddPlanned("understated", CallEffect.Read, Needs.Nothing, (_, _, _) => write);
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => _host.CallAsync(agent, "understated", "{}"));

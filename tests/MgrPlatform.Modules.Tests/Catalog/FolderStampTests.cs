@@ -12,7 +12,7 @@ public sealed class FolderStampTests : IDisposable
         _folder.Write("lib/part.py", "b = 1");
     }
 
-    private ulong Stamp => FolderStamp.Of(_folder.Path, out _);
+    private ulong Stamp => FolderStamp.Of(_folder.Path);
 
     public void Dispose() => _folder.Dispose();
 
@@ -69,6 +69,7 @@ public sealed class FolderStampTests : IDisposable
 
     [Theory]
     [InlineData("linked.py", "linked.py")]
+    [InlineData("settings.json", "settings.json")]
     [InlineData("common", "common/words.py")]
     public void An_update_of_a_ConfigMap_changes_the_stamp_even_with_equal_sizes_and_times(string link, string file)
     {

@@ -14,7 +14,7 @@ internal sealed class PluginFolder : IDisposable
     {
         var path = System.IO.Path.Combine(Path, file);
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(path)!);
-        File.WriteAllText(path, TestManifest.Complete(file, text), new UTF8Encoding(false));
+        File.WriteAllText(path, text, new UTF8Encoding(false));
         return path;
     }
 

@@ -6,7 +6,7 @@ public sealed class TypeScriptProjectTests : IDisposable
 {
     private readonly PluginFolder _folder = new();
 
-    private ulong Stamp => FolderStamp.Of(_folder.Path, out _);
+    private ulong Stamp => FolderStamp.Of(_folder.Path);
 
     public void Dispose() => _folder.Dispose();
 

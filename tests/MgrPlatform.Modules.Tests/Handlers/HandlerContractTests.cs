@@ -113,34 +113,6 @@ public sealed partial class HandlerContractTests
     }
 
     [Theory]
-    [InlineData("handlers_py", null, """200 [-2,"","no such tenant"]""", """400 {"error":"the request's body is not UTF-8"}""")]
-    [InlineData("handlers_js", "node", """200 {"retval":-2,"stderr":"no such tenant"}""", "200 K\uFFFD")]
-    public async Task A_route_of_level_0_8_keeps_its_responses(string module, string? engine, string error, string latin1)
-    {
-        await using var host = await HandlerHost.StartAsync(module, engine, level: "0.8");
-        await host.SelectAsync("error");
-
-        Assert.Equal(error, await host.CallAsync("route", "error"));
-        Assert.Equal(latin1, await host.CallAsync("post 4BF6 text/plain;charset=iso-8859-1", "text"));
-    }
-
-    [Theory]
-    [InlineData("handlers_py", null)]
-    [InlineData("handlers_js", "node")]
-    [InlineData("handlers_js", "jint")]
-    public async Task A_commands_error_in_a_route_of_level_0_8_is_a_failure_that_only_the_log_explains(string module, string? engine)
-    {
-        await using var host = await HandlerHost.StartAsync(module, engine, level: "0.8");
-        await host.SelectAsync("refuse");
-
-        var reply = await host.CallAsync("route", "refuse");
-
-        Assert.True(Matches(RouteFailed, reply), reply);
-        Assert.Equal(1, host.Status.Failures);
-        Assert.Contains(host.Log.Tail(ModuleLog.KeptLines), static line => line.Text.Contains("no such tenant", StringComparison.Ordinal));
-    }
-
-    [Theory]
     [InlineData("handlers_py", null)]
     [InlineData("handlers_js", "node")]
     [InlineData("handlers_js", "jint")]

@@ -23,7 +23,7 @@ internal sealed class HandlerHost(TestModuleHost test, string module, HandlerHos
 
     private ModuleAgent Agent => test.Host.FindAgent(module)!;
 
-    public static async Task<HandlerHost> StartAsync(string module, string? engine, string level = "0.9")
+    public static async Task<HandlerHost> StartAsync(string module, string? engine)
     {
         if (engine == "node")
         {
@@ -37,7 +37,6 @@ internal sealed class HandlerHost(TestModuleHost test, string module, HandlerHos
                 TestModules.Copy(module, plugins);
                 TestModules.Place(module, plugins, "child", manifest =>
                 {
-                    manifest["level"] = level;
                     if (engine is not null)
                     {
                         manifest["engine"] = engine;

@@ -120,28 +120,22 @@ public sealed class HeapLimitTests
         Assert.Equal("20", (await test.CallAsync("hoard")).OutputText);
     }
 
-    [Theory]
+    [Fact]
     [Trait("tier", "slow")]
-    [InlineData("0.7", "0")]
-    [InlineData("0.8", "1024")]
-    public async Task The_advice_for_a_full_heap_in_dotnet_works(string level, string value)
+    public async Task The_advice_for_a_full_heap_in_dotnet_works()
     {
         var built = await BuiltGreeter.BuildAsync("evil_net", "v1");
         await using var test = await TestModuleHost.StartAsync((plugins, backend) =>
         {
             BuiltGreeter.Install(built, "evil_net", plugins);
-            TestModules.Place("evil_net", plugins, "child", manifest =>
-            {
-                manifest["level"] = level;
-                manifest["limits"] = new JsonObject { ["memory_mib"] = 256 };
-            });
+            TestModules.Place("evil_net", plugins, "child", static manifest => manifest["limits"] = new JsonObject { ["memory_mib"] = 256 });
             backend.Enable("evil_net");
         });
         await test.UntilRunningAsync("evil_net");
         var failed = await test.CallAsync("evil net reserve");
         Assert.Contains("it ran out of heap memory; its limit is 256 MiB", failed.Status, StringComparison.Ordinal);
 
-        await test.Backend.SetOptionAsync("mgr/evil_net/memory_mib", value, Token);
+        await test.Backend.SetOptionAsync("mgr/evil_net/memory_mib", "1024", Token);
         Assert.True((await test.CallAsync("module reload", ("module", "evil_net"))).IsSuccess);
 
         Assert.True((await test.CallAsync("evil net reserve")).IsSuccess);

@@ -34,8 +34,7 @@ public sealed class HostCommandTests
 
         Assert.Equal("running", (string?)json["state"]);
         Assert.Matches(@"(?m)^State: +running since ", summary);
-        Assert.Equal(ModuleLevel.Newest, (string?)json["level"]);
-        Assert.Matches($@"(?m)^Level: +{ModuleLevel.Newest} \(set in plugin\.json\)$", summary);
+        Assert.Equal("0.9", (string?)json["level"]);
         Assert.Matches(@"(?m)^  documents: +osd_map$", summary);
         Assert.Matches(@"(?m)^  greet js epoch +The epoch of the osd map$", summary);
     }

@@ -67,12 +67,11 @@ public sealed class SentCommandTests
     }
 
     [Theory]
-    [InlineData("child")]
     [InlineData("shared")]
     [InlineData("host")]
-    public async Task Below_level_0_8_a_dotnet_module_can_create_a_named_culture(string isolation)
+    public async Task A_dotnet_module_in_a_common_process_can_create_a_named_culture(string isolation)
     {
-        await using var test = await StartAsync("asker_net", isolation, static manifest => manifest["level"] = "0.7");
+        await using var test = await StartAsync("asker_net", isolation);
 
         Assert.Equal("1.5", await OutputAsync(test, "asker culture"));
     }
@@ -87,7 +86,7 @@ public sealed class SentCommandTests
         return result.OutputText;
     }
 
-    private static async Task<TestModuleHost> StartAsync(string module, string? isolation, Action<JsonNode>? change = null)
+    private static async Task<TestModuleHost> StartAsync(string module, string? isolation)
     {
         var built = module == "asker_net" ? await BuiltGreeter.BuildAsync("asker_net", "v1") : null;
         var test = await TestModuleHost.StartAsync((plugins, backend) =>
@@ -103,7 +102,7 @@ public sealed class SentCommandTests
 
             if (isolation is not null)
             {
-                TestModules.Place(module, plugins, isolation, change);
+                TestModules.Place(module, plugins, isolation);
             }
 
             backend.Enable(module);

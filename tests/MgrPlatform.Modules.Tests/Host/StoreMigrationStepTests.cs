@@ -79,17 +79,6 @@ public sealed class StoreMigrationStepTests
     }
 
     [Fact]
-    public async Task Below_level_0_9_the_step_does_not_see_a_default_that_the_constructor_has_written()
-    {
-        const string Read = "self.seen = self.get_store('data', 'none')";
-        var python = Python.Replace(Read, $"{Read}; self.set_store('data', self.seen)", StringComparison.Ordinal);
-
-        await using var test = await StartAsync("python", """ "level": "0.8", "store_version": 3 """, Unfinished, python);
-
-        Assert.Equal("from 2", (await test.CallAsync("seen")).OutputText);
-    }
-
-    [Fact]
     public async Task Without_a_store_version_the_step_is_not_called()
     {
         await using var test = await StartAsync("python", fields: "", record: null);

@@ -7,7 +7,6 @@ namespace MgrPlatform.Modules.Tests.Host;
 
 public sealed class SuccessionTests
 {
-    private const string FirstLevel = """ "level": "0.6", """;
     private const string Code = """
         import time
         from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule
@@ -100,30 +99,16 @@ public sealed class SuccessionTests
         Assert.Equal("saved+", (await test.CallAsync("append")).OutputText);
     }
 
-    [Theory]
-    [InlineData(FirstLevel, 2)]
-    [InlineData("", 3)] // The write ends one load, so that the old code is stopped first.
-    public async Task A_module_is_not_loaded_again_for_its_own_writes(string field, int runs)
+    /// <summary>The write ends one load, so that the old code is stopped first.</summary>
+    [Fact]
+    public async Task A_module_is_not_loaded_again_for_its_own_writes()
     {
-        await using var test = await StartAsync(WithConstructor("self.set_store('at', str(time.time()))"), field);
+        await using var test = await StartAsync(WithConstructor("self.set_store('at', str(time.time()))"));
 
         await test.Host.ReloadAsync("notes", Token);
         await test.CallAsync("append");
 
-        Assert.Equal((ModuleState.Running, runs), (test.Module("notes").State, test.Module("notes").Runs));
-    }
-
-    [Fact]
-    public async Task A_released_module_that_writes_and_then_fails_to_load_has_stored_the_write_and_keeps_its_old_code()
-    {
-        await using var test = await StartAsync(Code, FirstLevel);
-        const string Statements = "self.set_store('word', 'new'); self.set_module_option('word', 'new'); 1 / 0";
-        test.WriteFile("notes", "module.py", WithConstructor(Statements));
-
-        Assert.Contains("ZeroDivisionError", await test.Host.ReloadAsync("notes", Token), StringComparison.Ordinal);
-
-        Assert.Equal(("new", "new"), (test.Backend.Store["mgr/notes/word"], test.Backend.Options["mgr/notes/word"]));
-        Assert.Equal("+", (await test.CallAsync("append")).OutputText);
+        Assert.Equal((ModuleState.Running, 3), (test.Module("notes").State, test.Module("notes").Runs));
     }
 
     [Theory]
@@ -140,15 +125,12 @@ public sealed class SuccessionTests
         Assert.Equal(method == "set_store" ? null : "new", test.Backend.Options.GetValueOrDefault("mgr/notes/word"));
     }
 
-    [Theory]
-    [InlineData(""" "level": "0.8" """)]
-    [InlineData(""" "level": "0.6", "store_version": 1 """)]
-    public async Task A_constructor_for_0_8_writes_once_and_on_the_basis_of_what_the_old_code_has_saved(string field)
+    [Fact]
+    public async Task A_constructor_writes_once_and_on_the_basis_of_what_the_old_code_has_saved()
     {
         await using var test = await StartAsync(Code + "    def shutdown(self): self.set_store('total', '5')");
         const string Copy = "self.get_store('word') or self.set_store('word', self.get_store('total', '0'))";
         const string Count = "self.set_store('starts', self.get_store('starts', '') + 'I')";
-        WriteManifest(test, field);
         test.WriteFile("notes", "module.py", WithConstructor($"{Copy}; {Count}"));
 
         Assert.Null(await test.Host.ReloadAsync("notes", Token));
@@ -157,31 +139,13 @@ public sealed class SuccessionTests
         Assert.Equal("I", test.Backend.Store["mgr/notes/starts"]);
     }
 
-    [Theory]
-    [InlineData(""" "level": "0.8" """)]
-    [InlineData(""" "level": "0.6", "store_version": 1 """)]
-    public async Task A_constructor_for_0_8_that_fails_after_its_writes_changes_nothing(string field)
-    {
-        await using var test = await StartAsync(Code);
-        WriteManifest(test, field);
-        test.WriteFile("notes", "module.py", WithConstructor("self.set_store('word', 'a'); self.set_module_option('word', 'b'); 1 / 0"));
-
-        Assert.Contains("ZeroDivisionError", await test.Host.ReloadAsync("notes", Token), StringComparison.Ordinal);
-
-        Assert.Equal(1, test.Module("notes").CurrentRun);
-        Assert.DoesNotContain("mgr/notes/word", test.Backend.Store.Keys.Concat(test.Backend.Options.Keys));
-    }
-
-    [Theory]
-    [InlineData(""" "level": "0.7" """)]
-    [InlineData(""" "level": "0.9" """)]
-    public async Task A_constructors_write_is_stored_although_the_load_is_repeated(string field)
+    [Fact]
+    public async Task A_constructors_write_is_stored_although_the_load_is_repeated()
     {
         await using var test = await StartAsync(Code + "    def shutdown(self): self.set_store('stopped', 'yes')");
         var file = Path.Combine(test.Folder, "moved");
         await File.WriteAllTextAsync(file, "", Token);
         var move = $"import os; os.path.exists('{file}') and (self.set_store('word', 'moved'), os.remove('{file}'))";
-        WriteManifest(test, field);
         test.WriteFile("notes", "module.py", WithConstructor(move));
 
         Assert.Null(await test.Host.ReloadAsync("notes", Token));
@@ -189,16 +153,11 @@ public sealed class SuccessionTests
         Assert.Equal("moved+", (await test.CallAsync("append")).OutputText);
     }
 
-    [Theory]
-    [InlineData(""" "level": "0.9" """)]
-    [InlineData(""" "level": "0.6", "store_version": 1 """)]
-    public async Task A_constructors_command_is_sent_once_and_after_the_shutdown_of_the_old_code(string field)
+    [Fact]
+    public async Task A_constructors_command_is_sent_once_and_after_the_shutdown_of_the_old_code()
     {
         await using var test = await StartAsync(Code + "    def shutdown(self): self.mon_command({'prefix': 'osd unset', 'key': 'noout'})");
         test.WriteFile("notes", "module.py", WithConstructor("self.mon_command({'prefix': 'osd set', 'key': 'noout'})"));
-        test.WriteFile("notes", "plugin.json", $$"""
-            {"name": "notes", "language": "python", {{field}}, "capabilities": {"commands": ["osd"]} }
-            """);
 
         Assert.Null(await test.Host.ReloadAsync("notes", Token));
 
@@ -219,37 +178,22 @@ public sealed class SuccessionTests
         await test.UntilRunningAsync("notes");
     }
 
-    [Fact]
-    public async Task A_released_module_keeps_its_old_code_if_the_constructor_fails_after_a_command()
-    {
-        await using var test = await StartAsync(Code, FirstLevel);
-        test.WriteFile("notes", "module.py", WithConstructor("self.mon_command({'prefix': 'osd set', 'key': 'noout'}); 1 / 0"));
-
-        Assert.Contains("ZeroDivisionError", await test.Host.ReloadAsync("notes", Token), StringComparison.Ordinal);
-
-        Assert.Equal(1, test.Module("notes").CurrentRun);
-        Assert.Equal("+", (await test.CallAsync("append")).OutputText);
-    }
-
     private static string WithConstructor(string statements) =>
         Code.Replace("self.loaded = ", $"{statements}; self.loaded = ", StringComparison.Ordinal);
 
-    private static void WriteManifest(TestModuleHost test, string field) => test.WriteFile(
-        "notes", "plugin.json", $$"""{"name": "notes", "language": "python", {{field}}, "capabilities": {"store": ["*"]} }""");
-
-    private static void Install(string plugins, MemoryBackend backend, string code, string field = "")
+    private static void Install(string plugins, MemoryBackend backend, string code)
     {
         TestModuleHost.WriteFile(plugins, "notes", "module.py", code);
-        TestModuleHost.WriteFile(plugins, "notes", "plugin.json", $$"""
-            {"name": "notes", "language": "python", "standby": "warm", {{field}}
+        TestModuleHost.WriteFile(plugins, "notes", "plugin.json", """
+            {"name": "notes", "language": "python", "standby": "warm",
              "capabilities": {"store": ["*"], "commands": ["osd"], "remote": ["*"]} }
             """);
         backend.Enable("notes");
     }
 
-    private static async Task<TestModuleHost> StartAsync(string code, string field = "")
+    private static async Task<TestModuleHost> StartAsync(string code)
     {
-        var test = await TestModuleHost.StartAsync((plugins, backend) => Install(plugins, backend, code, field));
+        var test = await TestModuleHost.StartAsync((plugins, backend) => Install(plugins, backend, code));
         await test.UntilRunningAsync("notes");
         return test;
     }

@@ -86,7 +86,7 @@ public sealed class WarmModuleTests
         Assert.Equal(["mgr/eager/served"], Written());
 
         IEnumerable<string> Written() =>
-            test.Backend.Store.Keys.Except(["mgr/.packages/managers/x", "mgr/.manifests/eager", "mgr/.kept-levels/eager"]);
+            test.Backend.Store.Keys.Except(["mgr/.packages/managers/x", "mgr/.manifests/eager"]);
     }
 
     [Fact]

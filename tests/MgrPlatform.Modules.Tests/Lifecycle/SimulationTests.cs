@@ -36,8 +36,8 @@ public sealed class SimulationTests
         Assert.EndsWith("800 transitions in 8 seeds, of which 0 failed\n", output, StringComparison.Ordinal);
         string[] cases =
         [
-            "commands of constructors", "writes of constructors", "changes of constructors at a released level", "hand-overs",
-            "deferred writes", "shutdowns for disable", "unexplained hangs", "failures in serve", "yields", "unnoticed failovers",
+            "commands of constructors", "writes of constructors", "hand-overs",
+            "shutdowns for disable", "unexplained hangs", "failures in serve", "yields", "unnoticed failovers",
             "kept ports", "starts of code that binds by itself",
             "quick migrations", "slow migrations", "failed migrations", "kept upgrades", "undone upgrades", "successful waits",
             "runs of schedules", "finished jobs", "crashes after a job's write", "restarts of a job during its step",

@@ -7,17 +7,15 @@ namespace MgrPlatform.Modules.Tests.Packages;
 [Trait("tier", "slow")]
 public sealed class ConstructorConversionTests
 {
+    private const string Fields = """ "capabilities": {"store": ["*"]} """;
     private const string SavesLast = "def shutdown(self): self.set_store('hosts', 'first last')";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
-    [InlineData("0.6")]
-    [InlineData("0.8")]
-    [InlineData("0.9")]
-    public async Task An_upgrade_converts_the_last_write_of_the_old_code_and_stores_every_write_that_returned(string level)
+    [Fact]
+    public async Task An_upgrade_converts_the_last_write_of_the_old_code_and_stores_every_write_that_returned()
     {
-        await using var host = await StartAsync(level, SavesLast);
+        await using var host = await StartAsync(SavesLast);
         var file = Path.Combine(host.Test.Folder, "notes");
         await File.WriteAllTextAsync(file, "note", Token);
         var converts = $"""
@@ -27,27 +25,24 @@ public sealed class ConstructorConversionTests
                     if self.get_store('converted') is None: self.set_store('converted', self.get_store('hosts'))
             """;
 
-        await host.AskAsync("module upgrade hello", host.Package("2.0.0", more: converts, fields: Fields(level)));
+        await host.AskAsync("module upgrade hello", host.Package("2.0.0", more: converts, fields: Fields));
 
         Assert.Equal(("first last", "note"), (Stored(host, "converted"), Stored(host, "notes")));
     }
 
-    [Theory]
-    [InlineData("0.6", "yes")]
-    [InlineData("0.8", null)]
-    [InlineData("0.9", "yes")]
-    public async Task After_a_failed_load_the_old_package_runs_and_only_level_0_8_has_stored_nothing(string level, string? stored)
+    [Fact]
+    public async Task After_a_failed_load_the_old_package_runs_and_the_write_that_returned_is_stored()
     {
-        await using var host = await StartAsync(level, "");
+        await using var host = await StartAsync("");
         const string Fails = "def __init__(self, *a): super().__init__(*a); self.set_store('converted', 'yes'); 1 / 0";
 
-        await host.RefusesAsync("module upgrade hello", host.Package("2.0.0", more: Fails, fields: Fields(level)), "was restored");
+        await host.RefusesAsync("module upgrade hello", host.Package("2.0.0", more: Fails, fields: Fields), "was restored");
 
-        Assert.Equal(("1.0.0", stored), (await host.AskAsync("hello"), Stored(host, "converted")));
+        Assert.Equal(("1.0.0", "yes"), (await host.AskAsync("hello"), Stored(host, "converted")));
     }
 
     [Fact]
-    public async Task A_reload_at_level_0_6_does_not_replace_a_value_that_the_old_code_has_stored_during_the_load()
+    public async Task A_reload_does_not_replace_a_value_that_the_old_code_has_stored_during_the_load()
     {
         // The constructor reads the value, and then makes the old run change it.
         const string Counts = """
@@ -64,7 +59,7 @@ public sealed class ConstructorConversionTests
                     open(self.data_dir + '/written', 'w').close()
             """;
         await using var host = await PackageHost.StartAsync(
-            prepare: static plugins => TestPackage.WriteFolder(plugins, "1.0.0", Counts, Fields("0.6")));
+            prepare: static plugins => TestPackage.WriteFolder(plugins, "1.0.0", Counts, Fields));
         host.Test.Backend.Enable("hello");
         await host.Test.Backend.UntilAsync(static backend => backend.Store.ContainsKey("mgr/hello/serves"), "serving", Eventually.Limit);
 
@@ -74,14 +69,12 @@ public sealed class ConstructorConversionTests
         Assert.Equal(" new old new", Stored(host, "hosts"));
     }
 
-    private static string Fields(string level) => $$""" "level": "{{level}}", "capabilities": {"store": ["*"]} """;
-
     private static string? Stored(PackageHost host, string key) => host.Test.Backend.Store.GetValueOrDefault($"mgr/hello/{key}");
 
-    private static async Task<PackageHost> StartAsync(string level, string code)
+    private static async Task<PackageHost> StartAsync(string code)
     {
         var host = await PackageHost.StartAsync();
-        await host.AskAsync("module install", host.Package("1.0.0", more: code, fields: Fields(level)));
+        await host.AskAsync("module install", host.Package("1.0.0", more: code, fields: Fields));
         host.Test.Backend.SetStore(["mgr/hello/hosts"], "first");
         return host;
     }

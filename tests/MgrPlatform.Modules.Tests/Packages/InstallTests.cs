@@ -57,8 +57,8 @@ public sealed class InstallTests
         await Eventually.SeeAsync(
             () => (host.Pieces.Count, string.Join(' ', host.Test.Backend.Store.Keys), host.Test.Host.Modules.Count,
                 Directory.GetDirectories(host.Cache).Length),
-            static left => left == (0, "mgr/.kept-levels/hello", 0, 0),
-            "only the level is left",
+            static left => left == (0, "", 0, 0),
+            "nothing is left",
             Token);
         await host.RefusesAsync("hello", null, "no such command");
     }

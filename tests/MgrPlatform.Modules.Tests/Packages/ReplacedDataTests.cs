@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Storage;
 using MgrPlatform.TestKit.Hosting;
@@ -17,14 +18,16 @@ public sealed class ReplacedDataTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData("0.8", " --restore-data")]
-    [InlineData("0.9", "")]
-    public async Task Half_migrated_data_is_kept_and_only_level_0_9_is_undone_without_a_flag(string level, string flag)
+    [InlineData(" --restore-data")]
+    [InlineData("")]
+    public async Task Half_migrated_data_is_kept_and_its_rollback_needs_a_flag_only_if_outdated_code_began_the_migration(string flag)
     {
         await using var host = await StartAsync();
-        await host.RefusesAsync("module upgrade hello", Second(host, Fails, level), "has not finished");
+        await host.RefusesAsync("module upgrade hello", Second(host, Fails), "has not finished");
         if (flag.Length > 0)
         {
+            var record = StoreVersionRecord.Records.Find(host.Test.Backend.Store, "hello").Value! with { AcceptsUndo = false };
+            await StoreVersionRecord.Records.PutAsync(host.Test.Backend, "hello", record, Token);
             Assert.Equal(-Errno.PermissionDenied, (await host.SayAsync("module rollback hello")).Code);
         }
 
@@ -55,7 +58,7 @@ public sealed class ReplacedDataTests
     public async Task A_removal_does_not_undo_a_migration()
     {
         await using var host = await PackageHost.StartAsync(prepare: static plugins => TestPackage.WriteFolder(plugins, "1.0.0"));
-        await host.RefusesAsync("module install", Second(host, Fails, "0.9"), "has not finished");
+        await host.RefusesAsync("module install", Second(host, Fails), "has not finished");
 
         await host.RefusesAsync("module remove hello", null, "repeat the command with --force");
     }
@@ -183,8 +186,8 @@ public sealed class ReplacedDataTests
         return host;
     }
 
-    private static byte[] Second(PackageHost host, string code, string level = "0.9") => host.Package(
-        "2.0.0", more: code, fields: $$""" "store_version": 2, "level": "{{level}}", "capabilities": {"store": ["*"]} """);
+    private static byte[] Second(PackageHost host, string code) => host.Package(
+        "2.0.0", more: code, fields: """ "store_version": 2, "capabilities": {"store": ["*"]} """);
 
     private static byte[] Export(string key) =>
         new StoreExport("hello", 1, null, null, new Dictionary<string, byte[]> { [key] = [.. "yes"u8] }).ToBytes();

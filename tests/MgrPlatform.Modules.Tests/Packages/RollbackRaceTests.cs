@@ -78,7 +78,7 @@ public sealed class RollbackRaceTests
     private static string HoldFile(PackageHost host) => Path.Combine(host.Test.Folder, "hold");
 
     private static byte[] Second(PackageHost host) =>
-        host.Package("2.0.0", more: Migrates, fields: """ "store_version": 2, "level": "0.9", "capabilities": {"store": ["*"]} """);
+        host.Package("2.0.0", more: Migrates, fields: """ "store_version": 2, "capabilities": {"store": ["*"]} """);
 
     private static Task UntilStoredAsync(PackageHost host, string key) =>
         host.Test.Backend.UntilAsync(backend => backend.Store.ContainsKey($"mgr/hello/{key}"), key, Eventually.Limit);

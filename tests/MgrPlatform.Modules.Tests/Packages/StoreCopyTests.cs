@@ -32,29 +32,6 @@ public sealed class StoreCopyTests
         Assert.Equal(("1.0.0", 1, Old), await StateAsync(host));
     }
 
-    [Theory]
-    [InlineData(""", "level": "0.6" """)]
-    [InlineData(""", "level": "0.8" """)]
-    public async Task Below_level_0_9_a_failed_migration_is_repeated_instead_of_being_undone(string level)
-    {
-        await using var host = await StartAsync();
-        var second = host.Package(
-            "2.0.0",
-            more: "def migrate_store(self, old): self.set_store('town', self.get_store('city')); 1 / int(self.get_store('ready', 0))",
-            fields: $$""" "store_version": 2, "capabilities": {"store": ["*"]} {{level}}""");
-        await host.RefusesAsync("module upgrade hello --watch-seconds 600", second, "undone automatically only from level 0.9");
-
-        host.Test.Backend.SetStore(["mgr/hello/ready"], "1");
-
-        await Eventually.SeeAsync(
-            () => StoreVersionRecord.Records.Find(host.Test.Backend.Store, "hello").Value,
-            static record => record is { Version: 2, MigratingFrom: null },
-            "migrated",
-            Token);
-        await host.AskAsync("module rollback hello --restore-data");
-        Assert.Equal(("1.0.0", 1, Old), await StateAsync(host));
-    }
-
     [Fact]
     public async Task Only_an_operator_gives_up_what_the_new_version_has_stored_and_it_is_kept_as_a_copy()
     {
@@ -323,7 +300,7 @@ public sealed class StoreCopyTests
     }
 
     private static byte[] Second(PackageHost host, string code, string fields = "") => host.Package(
-        "2.0.0", more: code, fields: $$""" "store_version": 2, "level": "0.9", "capabilities": {"store": ["*"]} {{fields}}""");
+        "2.0.0", more: code, fields: $$""" "store_version": 2, "capabilities": {"store": ["*"]} {{fields}}""");
 
     private static StoreCopy[] Copies(PackageHost host) => StoreCopyRecord.Of(host.Test.Backend.Store, "hello").Copies;
 

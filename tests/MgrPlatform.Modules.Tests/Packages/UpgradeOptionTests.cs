@@ -167,7 +167,7 @@ public sealed class UpgradeOptionTests
     }
 
     private static byte[] Package(PackageHost host, string version, int storeVersion = 1) => host.Package(
-        version, more: Declared, fields: $$""" "store_version": {{storeVersion}}, "level": "0.9", "capabilities": {"store": ["*"]} """);
+        version, more: Declared, fields: $$""" "store_version": {{storeVersion}}, "capabilities": {"store": ["*"]} """);
 
     private static string[] Options(PackageHost host) => [.. host.Test.Backend.Options.Select(static pair => $"{pair.Key}={pair.Value}")];
 

@@ -15,7 +15,7 @@ public sealed class PackageRemedyTests
 {
     private const string Rollback = "module rollback hello";
     private const string Watched = "module upgrade hello --watch-seconds 600";
-    private const string Migrates = """ "store_version": 2, "level": "0.8", "capabilities": {"store": ["*"]} """;
+    private const string Migrates = """ "store_version": 2, "capabilities": {"store": ["*"]} """;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -89,10 +89,11 @@ public sealed class PackageRemedyTests
     [Theory]
     [InlineData("", "--restore-data --from 2.0.0")]
     [InlineData(" --no-data-copy", "--force --from 2.0.0")]
-    public async Task The_suggested_rollback_restores_the_previous_version_after_a_failed_migration(string flag, string suggested)
+    public async Task The_suggested_rollback_restores_the_previous_version_after_a_migration(string flag, string suggested)
     {
         await using var host = await StartAsync();
-        var failing = host.Package("2.0.0", more: "def migrate_store(self, old): 1 / 0", fields: Migrates);
+        const string Code = "def migrate_store(self, old): pass\n    def serve(self): self.set_store('new', 'yes'); 1 / 0";
+        var failing = host.Package("2.0.0", more: Code, fields: Migrates);
         var error = await host.ErrorOfAsync(Watched + flag, failing);
         Assert.Contains(suggested, error, StringComparison.Ordinal);
 

@@ -50,21 +50,6 @@ public sealed class ApplicationTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task An_older_level_keeps_the_source_directory_and_the_settings_of_the_runner()
-    {
-        await using var test = await StartAsync(""" "level": "0.7" """);
-
-        Assert.Equal("copied.txt forgotten.txt ignored.txt published.txt", await CallAsync(test, "files"));
-        Assert.Equal("MgrPlatform.PluginSdk.Runner False none", await CallAsync(test, "process"));
-        Assert.Equal("15", await CallAsync(test, "number"));
-        Assert.Contains("settings are ignored at level 0.7: Probe.Setting", test.Logs("probe"), StringComparison.Ordinal);
-
-        test.WriteFile("probe", "plugin.json", Manifest(Current));
-        await Eventually.SeeAsync(() => CallAsync(test, "process"), reply => reply == "probe True own", "the new level applies", Token);
-    }
-
-    [Fact]
-    [Trait("matrix", "full")]
     public async Task A_state_directory_with_a_colon_works_too()
     {
         await using var test = await StartAsync(Current, state: "at 12:30");

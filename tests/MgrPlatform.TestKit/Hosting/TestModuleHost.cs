@@ -96,12 +96,11 @@ public sealed class TestModuleHost : IAsyncDisposable
             .AddSingleton(options).AddSingleton(backend).AddSingleton(time).AddSingleton(loggers ?? NullLoggerFactory.Instance);
 
     /// <summary>Writes a file of a plugin in one step, so that a reader never sees half of it.</summary>
-    /// <remarks>A manifest gets the newest level; see <see cref="TestManifest"/>.</remarks>
     public static void WriteFile(string plugins, string plugin, string file, string text)
     {
         var path = Path.Combine(plugins, plugin, file);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path + ".new~", TestManifest.Complete(file, text), new UTF8Encoding(false));
+        File.WriteAllText(path + ".new~", text, new UTF8Encoding(false));
         File.Move(path + ".new~", path, overwrite: true);
     }
 

@@ -47,7 +47,7 @@ exports() {
 }
 
 mkdir -p plugins/large
-echo '{"name": "large", "version": "1.0.0", "language": "python", "level": "0.9", "capabilities": {"store": ["*"]}}' \
+echo '{"name": "large", "version": "1.0.0", "language": "python", "capabilities": {"store": ["*"]}}' \
   > plugins/large/plugin.json
 printf 'from mgr_module import MgrModule\n\n\nclass Module(MgrModule):\n    pass\n' > plugins/large/module.py
 generate first

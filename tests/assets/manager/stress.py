@@ -53,7 +53,7 @@ class Stress:
         for name, members in MANIFESTS.items():
             plugin = self.folder / 'plugins' / name
             plugin.mkdir(parents=True)
-            manifest = {'name': name, 'version': '1.0.0', 'language': 'python', 'level': '0.9', **members}
+            manifest = {'name': name, 'version': '1.0.0', 'language': 'python', **members}
             (plugin / 'plugin.json').write_text(json.dumps(manifest))
             (plugin / 'module.py').write_text(MODULE.replace('NAME', name))
 

@@ -24,7 +24,7 @@ check_modules() {
 # add_writer NAME METHOD: a sandboxed module that writes a file when its command runs, and in that method.
 add_writer() {
   mkdir "plugins/$1"
-  echo "{\"name\": \"$1\", \"language\": \"python\", \"level\": \"0.9\", \"sandbox\": {}}" > "plugins/$1/plugin.json"
+  echo "{\"name\": \"$1\", \"language\": \"python\", \"sandbox\": {}}" > "plugins/$1/plugin.json"
   cat > "plugins/$1/module.py" << END
 from pathlib import Path
 from mgr_module import CLIReadCommand, MgrModule

@@ -17,7 +17,7 @@ stays_active() {
 [ "$2" = ceph ] || stand_in ceph-mon
 NO_MGR=1 NO_MDS=1 cluster 31840 1 'osd_pool_default_min_size = 1'
 cp -r "$assets/modules/greeter_py" .
-echo '{"name": "greeter_py", "version": "1.0.0", "language": "python", "level": "0.9"}' > greeter_py/plugin.json
+echo '{"name": "greeter_py", "version": "1.0.0", "language": "python"}' > greeter_py/plugin.json
 "$mgrp" module pack greeter_py
 manager z
 active z

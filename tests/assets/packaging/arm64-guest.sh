@@ -27,7 +27,7 @@ wait $!
 
 step "a manager becomes active in Ceph, and receives the OSDs' statistics"
 mkdir greeter
-echo '{"name": "greeter", "version": "1.0.0", "language": "javascript", "level": "0.9", "sandbox": {}}' > greeter/plugin.json
+echo '{"name": "greeter", "version": "1.0.0", "language": "javascript", "sandbox": {}}' > greeter/plugin.json
 cat > greeter/index.mjs << 'END'
 import { defineModule } from 'mgrp';
 
@@ -40,7 +40,7 @@ says '/mgrp-native$' readlink "/proc/$!/exe"
 
 step "the sandbox"
 mkdir confined
-echo '{"name": "confined", "version": "1.0.0", "language": "python", "level": "0.9", "sandbox": {}}' > confined/plugin.json
+echo '{"name": "confined", "version": "1.0.0", "language": "python", "sandbox": {}}' > confined/plugin.json
 cat > confined/module.py << 'END'
 import os
 import socket

@@ -136,7 +136,6 @@ class Probe(Subject):
             "version": version,
             "description": "A probe of the thrasher.",
             "language": self._language,
-            "level": "0.9",
             "entry": entry,
             "standby": self._standby,
             "capabilities": {"store": ["value"], "commands": ["config-key set"]},

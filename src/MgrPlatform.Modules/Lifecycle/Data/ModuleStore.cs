@@ -24,7 +24,7 @@ internal sealed class ModuleStore(IModuleBackend backend, string module)
 
         var values = new EncodedValues<string>(texts, (key, text) => binary.GetValueOrDefault(key) ?? Encoding.UTF8.GetBytes(text));
         var version = StoreVersionRecord.Records.Find(store, module).Value;
-        var form = LevelRecord.Records.Find(store, module).Value?.StoredJson;
+        var form = JsonFormRecord.Records.Find(store, module).Value?.StoredJson;
         return new StoreExport(module, version?.Version ?? 1, version?.MigratingFrom, form, values);
     }
 
@@ -35,9 +35,9 @@ internal sealed class ModuleStore(IModuleBackend backend, string module)
         List<string> keys = [.. wanted.Values.Keys.Union(Pairs.Select(static pair => pair.Key))];
         await Parallel.ForEachAsync(
             keys, KeyPieces.Together(cancellationToken), (key, token) => WriteAsync(key, wanted.Values.GetValueOrDefault(key), token));
-        if (wanted.StoredJson is { } form && form != LevelRecord.Records.Find(backend.Store, module).Value?.StoredJson)
+        if (wanted.StoredJson is { } form && form != JsonFormRecord.Records.Find(backend.Store, module).Value?.StoredJson)
         {
-            await LevelRecord.Records.PutAsync(backend, module, new LevelRecord(LevelRecord.CurrentFormat, form), cancellationToken);
+            await JsonFormRecord.Records.PutAsync(backend, module, new(JsonFormRecord.CurrentFormat, form), cancellationToken);
         }
 
         var version = new StoreVersionRecord(StoreVersionRecord.CurrentFormat, wanted.StoreVersion, wanted.MigratingFrom);

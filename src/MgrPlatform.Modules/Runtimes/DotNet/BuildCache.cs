@@ -14,7 +14,7 @@ internal sealed class BuildCache(string directory)
     public async Task CopyOrBuildAsync(Plugin plugin, string target, Func<Task> build, CancellationToken cancellationToken)
     {
         // The stamp includes the paths of the files, so two plugins of the same name get different entries.
-        var stamp = FolderStamp.Of(plugin.Folder, out var linkedData) + linkedData;
+        var stamp = FolderStamp.Of(plugin.Folder);
         var entry = Path.Combine(Directory.CreateDirectory(directory).FullName, $"{plugin.Name}-{stamp:x16}");
         await using var turn = await LockAsync($"{entry}.lock", cancellationToken);
         if (Directory.Exists(entry))

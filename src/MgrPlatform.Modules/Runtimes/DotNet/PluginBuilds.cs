@@ -27,13 +27,10 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
 
         // A package's files never change.
         var assembly = isPackage ? Path.Combine(plugin.Folder, AssemblyOf(plugin)) : await CopyAsync(start, onCompiling, cancellationToken);
-        start.Level = ModuleLevel.Of(plugin.Manifest, assembly, plugin.KeptLevel, plugin.SdkCopyLevel);
-        start.LevelUses.AddRange(LevelAdvice.FindInAssembly(assembly));
-        start.Add(AssemblyReview.Of(assembly, start.Level, plugin.Manifest));
+        start.Add(AssemblyReview.Of(assembly, plugin.Manifest));
         if (FrameworkUpgrades.FindConflict(plugin, assembly) is { } conflict)
         {
             start.Warnings.Add(conflict);
-            start.LevelUses.Add(new LevelUse(LevelRule.StrictChecks, "libraries that are newer than the framework"));
         }
 
         if (!RuntimeSettings.ApplyTo(plugin))
@@ -100,7 +97,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         {
             if (project is null)
             {
-                PluginCopy.Make(plugin.Folder, target, start.Confinement, withLeftovers: plugin.Level.Name == LevelChoice.First);
+                PluginCopy.Make(plugin.Folder, target, start.Confinement);
             }
             else
             {
@@ -159,10 +156,9 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         {
             var configuration = start.UsesDebugger ? "Debug" : "Release";
             var workspace = Path.Combine(Path.GetDirectoryName(target)!, $"{Environment.ProcessId}-{configuration}");
-            var publishes = start.Plugin.Level.Has(LevelRule.PublishedFiles);
-            var wanted = new ProjectBuild(project, workspace, publishes) { Configuration = configuration };
+            var wanted = new ProjectBuild(project, workspace) { Configuration = configuration };
             var key = (start.Plugin.Name, configuration);
-            start.Folder = publishes ? target : start.Folder;
+            start.Folder = target;
 
             // A host that has built the project itself knows all its inputs, including those outside the plugin's directory.
             await (options.BuildCache is { } cache && !start.UsesDebugger && !_builds.ContainsKey(key)

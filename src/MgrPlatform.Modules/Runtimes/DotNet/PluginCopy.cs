@@ -10,13 +10,12 @@ internal static class PluginCopy
 {
     private const long MaxPluginSize = 512L * 1024 * 1024;
 
-    public static void Make(string from, string to, Confinement? confinement = null, bool withLeftovers = true)
+    public static void Make(string from, string to, Confinement? confinement)
     {
         long copied = 0;
-        var files = withLeftovers ? FolderFiles.SourcesAndLeftovers(from) : FolderFiles.Sources(from);
 
         // The module can read the copy, so the copy must not have what a link takes from outside its sandbox.
-        foreach (var entry in files.Where(entry => confinement?.Denies(entry) != true))
+        foreach (var entry in FolderFiles.Sources(from).Where(entry => confinement?.Denies(entry) != true))
         {
             var target = Path.Combine(to, Path.GetRelativePath(from, entry.Path));
             if (entry.RealPath is { } real && Posix.TryStat(real) is { IsFile: true })

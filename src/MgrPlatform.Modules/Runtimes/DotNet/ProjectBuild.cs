@@ -10,13 +10,9 @@ namespace MgrPlatform.Modules.Runtimes.DotNet;
 /// it, so that a package has the files that were tested.
 /// </summary>
 /// <param name="Workspace">A directory for this build alone.</param>
-/// <param name="Publishes">It runs <c>dotnet publish</c> and not <c>dotnet build</c>.</param>
-public sealed partial record ProjectBuild(string Project, string Workspace, bool Publishes)
+public sealed partial record ProjectBuild(string Project, string Workspace)
 {
     public string Configuration { get; init; } = "Release";
-
-    /// <summary>The project's own configuration and <c>bin</c> directory are used. Its targets may rely on them.</summary>
-    public bool KeepsProjectDefaults { get; init; }
 
     public string Output => Path.Combine(Workspace, "output");
 
@@ -42,15 +38,10 @@ public sealed partial record ProjectBuild(string Project, string Workspace, bool
         }
 
         Directory.CreateDirectory(Records);
-        List<string> arguments = [Publishes ? "publish" : "build", Project, "--nologo", "-v", "m", "-o", Output];
-        if (!KeepsProjectDefaults)
-        {
-            arguments.AddRange(["-c", Configuration]);
 
-            // Files in the plugin's bin directory would count as a change, and reload the module again.
-            arguments.AddRange(Publishes ? [$"-p:OutputPath={Escape(Workspace)}/bin/"] : []);
-        }
-
+        // Files in the plugin's bin directory would count as a change, and reload the module again.
+        string[] arguments =
+            ["publish", Project, "--nologo", "-v", "m", "-o", Output, "-c", Configuration, $"-p:OutputPath={Escape(Workspace)}/bin/"];
         return new ProcessStartInfo(dotnet, arguments)
         {
             WorkingDirectory = Folder,
@@ -64,8 +55,8 @@ public sealed partial record ProjectBuild(string Project, string Workspace, bool
     }
 
     /// <param name="path">Relative to <see cref="Output"/>.</param>
-    public bool LeavesOut(IgnoreFile ignored, string path, bool isDirectory) =>
-        Publishes && (ignored.Excludes(path, isDirectory) || ignored.ExcludesAsForeign(path, isDirectory));
+    public static bool LeavesOut(IgnoreFile ignored, string path, bool isDirectory) =>
+        ignored.Excludes(path, isDirectory) || ignored.ExcludesAsForeign(path, isDirectory);
 
     /// <returns>A warning about data files that the finished build has neither used nor copied; null if there are none.</returns>
     public string? FindUnshippedFiles(IgnoreFile ignored) => UnshippedFiles.Describe(this, ReadRecords(), ignored);
@@ -73,7 +64,7 @@ public sealed partial record ProjectBuild(string Project, string Workspace, bool
     /// <returns>An error if the finished build has a file that is ignored although .NET needs it; otherwise null.</returns>
     public string? FindExcludedCode(IgnoreFile ignored)
     {
-        if (KeepsProjectDefaults || !Directory.Exists(Output))
+        if (!Directory.Exists(Output))
         {
             return null;
         }

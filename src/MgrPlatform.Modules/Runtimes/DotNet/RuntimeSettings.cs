@@ -65,8 +65,7 @@ internal sealed class RuntimeSettings
     private bool NeedsIcu => "false".Equals(_properties.GetValueOrDefault(Invariant)?.ToString(), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>A module is the application unless its process is meant for others too.</summary>
-    public static bool ApplyTo(Plugin plugin) =>
-        plugin.Level.Has(LevelRule.OwnApplication) && plugin.Manifest is { IsShared: false, IsInHost: false };
+    public static bool ApplyTo(Plugin plugin) => plugin.Manifest is { IsShared: false, IsInHost: false };
 
     /// <summary>Names the settings of a module for which <see cref="ApplyTo"/> is false.</summary>
     /// <exception cref="RunnerStartException">The module would compute wrong values without ICU.</exception>
@@ -79,13 +78,6 @@ internal sealed class RuntimeSettings
         }
 
         var names = ModuleText.OneLine(string.Join(", ", chosen));
-        if (!start.Level.Has(LevelRule.OwnApplication))
-        {
-            start.Notes.Add($"these runtime settings are ignored at level {start.Level.Name}: {names}. "
-                + $"Set \"{ModuleLevel.Field}\": \"{ModuleLevel.Newest}\" in {PluginManifest.FileName}");
-            return;
-        }
-
         var conflict = $"these runtime settings need a separate process: {names}. Remove \"isolation\" from {PluginManifest.FileName}";
         if (NeedsIcu)
         {

@@ -180,7 +180,7 @@ internal sealed class SourceBuild(ModuleHostOptions options, BuildInputs inputs,
         }
         catch (InvalidDataException error)
         {
-            return build.Publishes ? throw new RunnerStartException(error.Message, isPermanent: true) : new IgnoreFile("");
+            throw new RunnerStartException(error.Message, isPermanent: true);
         }
     }
 
@@ -189,16 +189,13 @@ internal sealed class SourceBuild(ModuleHostOptions options, BuildInputs inputs,
     {
         string PathOf(FolderEntry entry) => Path.GetRelativePath(build.Output, entry.Path);
         Directory.CreateDirectory(build.Output); // A project with IsPublishable=false writes nothing.
-        var shipped = FolderFiles.Walk(build.Output, entry => !build.LeavesOut(_ignored, PathOf(entry), entry.IsDirectory));
+        var shipped = FolderFiles.Walk(build.Output, entry => !ProjectBuild.LeavesOut(_ignored, PathOf(entry), entry.IsDirectory));
         foreach (var path in shipped.Where(static entry => !entry.IsDirectory).Select(PathOf).Where(isWanted))
         {
             Replace(Path.Combine(build.Output, path), Path.Combine(target, path));
         }
 
-        if (build.Publishes)
-        {
-            Replace(Path.Combine(build.Folder, PluginManifest.FileName), Path.Combine(target, PluginManifest.FileName));
-        }
+        Replace(Path.Combine(build.Folder, PluginManifest.FileName), Path.Combine(target, PluginManifest.FileName));
     }
 
     /// <summary>In one step, because the run's process may already be reading its directory.</summary>
