@@ -111,14 +111,14 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
             if (ModuleClient.ChecksumIn(left) != ModuleClient.ChecksumIn(before))
             {
                 ReportFailedStep(wanted, package, left);
-                await ReportArrivedOptionsAsync(wanted, oldOptions, left);
+                await ReportArrivedOptionsAsync(wanted, oldOptions);
             }
 
             throw StepFailure.Of(wanted.Line, package.Command, result);
         }
 
         var after = await client.FindSettledAsync(wanted);
-        await ReportArrivedOptionsAsync(wanted, oldOptions, after);
+        await ReportArrivedOptionsAsync(wanted, oldOptions);
         return after;
     }
 
@@ -136,9 +136,9 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
     }
 
     /// <summary>Reports the options that the host has set together with the code.</summary>
-    private async Task ReportArrivedOptionsAsync(WantedModule wanted, CurrentOptions? before, JsonNode? info)
+    private async Task ReportArrivedOptionsAsync(WantedModule wanted, CurrentOptions? before)
     {
-        if (wanted.Options.Count == 0 || ModuleClient.IsOldHost(info))
+        if (wanted.Options.Count == 0)
         {
             return;
         }

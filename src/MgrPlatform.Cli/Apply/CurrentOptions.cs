@@ -53,15 +53,9 @@ internal sealed class CurrentOptions(string module, JsonArray rows)
             return option with { EnumAllowed = [.. values.Select(static value => $"{value}")] };
         }
 
-        var allowed = $"{row["allowed"]}";
-        if (allowed.Split("..") is [var min, var max])
-        {
-            return option with { Min = min.Length > 0 ? min : null, Max = max.Length > 0 ? max : null };
-        }
-
-        // mgrp 0.8 has only the text for people, in which a value that contains '|' looks like two values.
-        var isList = row["enum_allowed"] is null && allowed.Length > 0;
-        return isList ? option with { EnumAllowed = [.. allowed.Split('|')] } : option;
+        return $"{row["allowed"]}".Split("..") is [var min, var max]
+            ? option with { Min = min.Length > 0 ? min : null, Max = max.Length > 0 ? max : null }
+            : option;
     }
 
     private JsonNode? Row(FileNode option) => rows.FirstOrDefault(row => $"{row!["name"]}" == option.Key);

@@ -18,9 +18,6 @@ internal sealed class ModuleClient(
     /// <summary>A module can be enabled although no manager has its code.</summary>
     public static bool HasCode(JsonNode? info) => $"{info?["folder"]}".Length > 0;
 
-    /// <summary>mgrp 0.8 has no <c>module wait</c> and no copy of the data, and it ignores options that are sent with a package.</summary>
-    public static bool IsOldHost(JsonNode? info) => info?["works"] is null;
-
     /// <returns>Null if no package of the module is installed.</returns>
     public static string? ChecksumIn(JsonNode? info) => (string?)info?["package"]?["sha256"];
 
@@ -33,25 +30,20 @@ internal sealed class ModuleClient(
             throw StepFailure.Of(0, command, result);
         }
 
-        if (!result.IsSuccess || JsonNode.Parse(result.Output.Span)!.AsArray().Any(static module => module!["enabled"] is null))
+        if (!result.IsSuccess)
         {
-            var remedy = result.IsSuccess ? "upgrade this one" : "next to ceph-mgr, start 'mgrp sidecar' and pass its --dir";
-            throw new ApplyException(0, $"this needs a manager or sidecar of mgrp 0.8 or later; {remedy}");
+            throw new ApplyException(0, $"{SupportedHost.Requirement}; next to ceph-mgr, start 'mgrp sidecar' and pass its --dir");
+        }
+
+        // The file's own modules may not be installed yet, so any other module has to show the host's release.
+        if (JsonNode.Parse(result.Output.Span) is JsonArray and [{ } module, ..])
+        {
+            await FindAsync($"{module["name"]}", line: 0);
         }
     }
 
     /// <returns>The output of <c>module info</c>; null if there is no such module.</returns>
-    public async Task<JsonNode?> FindAsync(WantedModule module)
-    {
-        var command = Command("module info", module);
-        var result = await SendAsync(command);
-        if (result.Code == -Errno.NotFound)
-        {
-            return null;
-        }
-
-        return result.IsSuccess ? JsonNode.Parse(result.Output.Span) : throw StepFailure.Of(module.Line, command, result);
-    }
+    public Task<JsonNode?> FindAsync(WantedModule module) => FindAsync(module.Name, module.Line);
 
     /// <summary>Waits for a module that is starting, as after a failover, because it may not have declared its options yet.</summary>
     public Task<JsonNode?> FindSettledAsync(WantedModule module) => PollAsync(
@@ -108,5 +100,19 @@ internal sealed class ModuleClient(
         }
 
         return result;
+    }
+
+    private async Task<JsonNode?> FindAsync(string module, long line)
+    {
+        var command = new JsonObject { ["prefix"] = "module info", ["module"] = module };
+        var result = await SendAsync(command);
+        if (result.Code == -Errno.NotFound)
+        {
+            return null;
+        }
+
+        // Every reply is checked, because a standby of another release can become active during the run.
+        var info = result.IsSuccess ? JsonNode.Parse(result.Output.Span) : throw StepFailure.Of(line, command, result);
+        return SupportedHost.HasWritten(info) ? info : throw new ApplyException(line, SupportedHost.Refusal);
     }
 }

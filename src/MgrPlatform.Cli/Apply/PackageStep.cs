@@ -42,10 +42,10 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
         }
 
         var command = CommandFor(wanted, isUpgrade: package is not null, grants);
-        if (wanted.Options.Count > 0 && (info is null || !ModuleClient.IsOldHost(info)))
+        if (wanted.Options.Count > 0)
         {
             command["option"] = ListOptions(wanted);
-            command["allow_overridden"] = true; // The pass warns of such an option. Earlier managers ignore the argument.
+            command["allow_overridden"] = true; // The pass warns of such an option.
         }
 
         if (package is null && wanted.Mode == "observe" && (bool?)info?["enabled"] == true)
@@ -140,14 +140,12 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
         List<string> notes = [.. added.Select(static access => $"+ {access}")];
         if ((bool)preview["irreversible"]!)
         {
-            var wayBack = (bool?)preview["data_copy"] == true ? "after making a copy for restore_data" : "which cannot be undone";
+            var wayBack = (bool)preview["data_copy"]! ? "after making a copy for restore_data" : "which cannot be undone";
             notes.Add($"warning: this migrates the stored data, {wayBack}");
         }
 
         var (stored, readable) = ((int)preview["store_version"]!["from"]!, (int)preview["store_version"]!["to"]!);
-
-        // A manager of 0.9.0 does not report its decision.
-        if ((bool?)preview["restores_data"] ?? (readable < stored && !wanted.IsForced))
+        if ((bool)preview["restores_data"]!)
         {
             notes.Add("warning: this replaces the stored data with its copy from before the migration");
         }

@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
@@ -29,13 +28,19 @@ internal sealed record InstalledModule(ModuleAccess? Access, IReadOnlyList<(stri
                 "the cluster's manager is not mgrp; pass the --dir of a sidecar, or --offline to show only the package", ExitCode.Failure);
         }
 
-        var keys = ReadKeys(Parse("module trust ls", results[0]));
+        var keys = Parse("module trust ls", results[0]).EnumerateArray().Select(ReadKey).ToList();
         if (results[1].Code == -Errno.NotFound)
         {
             return new InstalledModule(Access: null, keys);
         }
 
-        var access = ModuleAccess.FromInfo(Parse("module info", results[1]))
+        var info = Parse("module info", results[1]);
+        if (!SupportedHost.HasWritten(JsonObject.Create(info)))
+        {
+            throw TooOld();
+        }
+
+        var access = ModuleAccess.FromInfo(info)
             ?? throw new CommandLineException($"the manager cannot read its copy of {module}", ExitCode.Failure);
         return new InstalledModule(access, keys);
     }
@@ -54,18 +59,8 @@ internal sealed record InstalledModule(ModuleAccess? Access, IReadOnlyList<(stri
         }
     }
 
-    private static List<(string Name, byte[] Key)> ReadKeys(JsonElement list)
-    {
-        List<(string Name, byte[] Key)> keys = [];
-        foreach (var entry in list.EnumerateArray())
-        {
-            // A manager of mgrp 0.2 lists only fingerprints.
-            if (entry.TryGetProperty("public_key", out var key) && Base64.IsValid(key.ToString()))
-            {
-                keys.Add((entry.GetProperty("name").ToString(), key.GetBytesFromBase64()));
-            }
-        }
+    private static (string Name, byte[] Key) ReadKey(JsonElement entry) =>
+        entry.TryGetProperty("public_key", out var key) ? (entry.GetProperty("name").ToString(), key.GetBytesFromBase64()) : throw TooOld();
 
-        return keys;
-    }
+    private static CommandLineException TooOld() => new(SupportedHost.Refusal, ExitCode.Failure);
 }

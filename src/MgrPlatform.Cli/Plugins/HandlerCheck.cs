@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using MgrPlatform.Cli.Plugins.Testing;
 using MgrPlatform.Commands;
 using MgrPlatform.DevHost.Replay;
@@ -13,7 +12,7 @@ namespace MgrPlatform.Cli.Plugins;
 
 /// <summary>Runs each handler of a module that needs no input once, in observe mode and without the network.</summary>
 /// <param name="warnings">Receives the host's warnings about the module, which include the tracebacks.</param>
-internal sealed partial class HandlerCheck(
+internal sealed class HandlerCheck(
     ModuleHost host, Plugin plugin, OfflineMode offline, CommandReplay replay, ConcurrentQueue<string> warnings)
 {
     private static readonly TimeSpan HandlerTimeout = TimeSpan.FromSeconds(25);
@@ -87,9 +86,7 @@ internal sealed partial class HandlerCheck(
         cancellationToken.ThrowIfCancellationRequested();
 
         var after = Status;
-
-        // An older runner sends a command's exception as an ordinary error, with the stack trace as its message.
-        var hasThrown = after.LastErrorTime != before.LastErrorTime || (!result.IsSuccess && StackTrace().IsMatch(result.Status));
+        var hasThrown = after.LastErrorTime != before.LastErrorTime;
         var isDenied = after.Denied > before.Denied;
         if (!isDenied && timeout.IsCancellationRequested)
         {
@@ -214,9 +211,6 @@ internal sealed partial class HandlerCheck(
             return CommandResult.Failure(error.Errno, error.Message);
         }
     }
-
-    [GeneratedRegex(@"^(Traceback \(most recent call last\)| +at \S)", RegexOptions.Multiline)]
-    private static partial Regex StackTrace();
 
     /// <param name="Skip">Why it is not run, or null.</param>
     private sealed record Handler(string Name, string? Skip, Func<CancellationToken, Task<CommandResult>> Run);

@@ -75,15 +75,14 @@ internal sealed class RunningModuleFinder(ClusterClient client, CephArguments ar
         {
             var info = await QueryAsync(running, new JsonObject { ["prefix"] = "module info", ["module"] = module }, limit);
             var list = await QueryAsync(running, new JsonObject { ["prefix"] = "module job ls", ["module"] = module }, limit);
-            if (info is not JsonObject || list is not JsonArray jobs)
+            if (!SupportedHost.HasWritten(info) || list is not JsonArray jobs)
             {
                 return running;
             }
 
-            bool? hasKeys = info["store_keys"] is { } count ? $"{count}" != "0" : null; // Older versions do not report it.
             return running with
             {
-                HasState = jobs.Count > 0 ? true : hasKeys,
+                HasState = jobs.Count > 0 || $"{info["store_keys"]}" != "0",
                 MayHaveUnfinishedJobs = jobs.Any(static job => $"{job?["finished"]}" != "true"),
                 IsResponsive = $"{info["state"]}" == "running",
             };

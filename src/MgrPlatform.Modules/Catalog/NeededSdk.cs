@@ -4,18 +4,14 @@ namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>
 /// The manifest field in which a .NET package records the SDK of its assembly, which does not load on a manager with an earlier SDK. Such a
-/// manager refuses the package when it fetches it, also if it predates the field. It then reports the problem and yields to a standby.
+/// manager refuses the package when it fetches it. It then reports the problem and yields to a standby.
 /// </summary>
 public static class NeededSdk
 {
     public const string Field = "sdk_version";
 
-    /// <summary>Earlier managers refuse the field, so it would keep an earlier assembly from a manager that can load it.</summary>
-    private static readonly Version FirstWithField = new(0, 10, 0);
-
-    /// <returns>The field's value for a package that has this assembly, or null if the package gets no such field.</returns>
-    public static string? Of(string assembly) =>
-        AssemblyFile.FindSdk(assembly) is { } sdk && sdk >= FirstWithField ? sdk.ToString() : null;
+    /// <returns>The field's value for a package that has this assembly, or null if the assembly does not name its SDK.</returns>
+    public static string? Of(string assembly) => AssemblyFile.FindSdk(assembly)?.ToString();
 
     internal static string? FindProblem(JsonElement manifest)
     {
@@ -26,7 +22,7 @@ public static class NeededSdk
 
         if (value.ValueKind != JsonValueKind.String || !Version.TryParse(value.GetString(), out var sdk) || sdk.Revision >= 0)
         {
-            return $"{Field}: must be a version such as \"{FirstWithField}\"; remove this field, because 'mgrp module pack' writes it";
+            return $"{Field}: must be a version such as \"0.10.0\"; remove this field, because 'mgrp module pack' writes it";
         }
 
         var own = PluginRequirements.ProductVersion;

@@ -18,7 +18,7 @@ public sealed record ModuleAccess(string Version, PluginCapabilities Capabilitie
 
     public static ModuleAccess Of(PluginManifest manifest) => new(manifest.Version, manifest.Capabilities, manifest.Sandbox);
 
-    /// <summary>From the JSON output of <c>module info</c>, of this or an older manager.</summary>
+    /// <summary>From the JSON output of <c>module info</c>.</summary>
     /// <returns>Null when the module's files are missing or invalid on that manager.</returns>
     public static ModuleAccess? FromInfo(JsonElement info)
     {

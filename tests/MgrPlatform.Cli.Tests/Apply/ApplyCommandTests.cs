@@ -125,23 +125,6 @@ public sealed class ApplyCommandTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_manager_of_release_0_8_gets_the_options_after_the_package_and_is_not_asked_to_wait()
-    {
-        await _site.StartAsync(isSidecar: false);
-        await using var connection = await HostConnection.OpenAsync(["--dir", _site.Host], Eventually.Limit, Token);
-        List<string> sent = [];
-        var client = new ModuleClient((command, input, _) => SendToOldManagerAsync(connection, command, input, sent), Token);
-        var report = new ApplyReport(TextWriter.Null);
-
-        await new ApplyPass(client, report, isDryRun: false, grants: false).RunAsync(new ModulesFile(_site.FilePath, []).Read());
-
-        Assert.Empty(report.Problems);
-        Assert.Equal((6, 4), (report.Count, sent.Count(static prefix => prefix == "config set")));
-        Assert.DoesNotContain("module wait", sent);
-        Assert.Equal("1.9 ['no', 300, False, '']", await _site.CephAsync("greet"));
-    }
-
-    [Fact]
     public async Task A_dry_run_finds_the_refusals_that_would_stop_the_real_run_halfway()
     {
         await _site.StartAsync(isSidecar: false);
@@ -268,23 +251,6 @@ public sealed class ApplyCommandTests : IAsyncDisposable
     {
         var aliases = Enumerable.Range(1, 19).Select(static number => $"    o{number}: *v");
         _site.Write(["wordy:", $"  file: wordy-{version}.mgrp", "  options:", $"    o0: &v {new string('x', 60_000)}", .. aliases]);
-    }
-
-    /// <summary>Hides what a manager of release 0.8 does not have. It ignores arguments that it does not know.</summary>
-    private static async Task<CommandResult> SendToOldManagerAsync(
-        HostConnection connection, JsonObject command, ReadOnlyMemory<byte> input, List<string> sent)
-    {
-        sent.Add($"{command["prefix"]}");
-        command.Remove("option");
-        var result = await connection.SendAsync(command, input, Token);
-        if (sent[^1] != "module info" || !result.IsSuccess)
-        {
-            return result;
-        }
-
-        var info = JsonNode.Parse(result.Output.Span)!.AsObject();
-        info.Remove("works");
-        return CommandResult.Success(info.ToJsonString());
     }
 
     /// <summary>Fails the manager over when a change is first sent, and ends the run as if its reply were lost.</summary>

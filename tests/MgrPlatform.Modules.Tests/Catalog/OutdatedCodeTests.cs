@@ -72,9 +72,9 @@ public sealed class OutdatedCodeTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.9", null)]
+    [InlineData("0.9", "0.9.0")]
     [InlineData("0.10", "0.10.0")]
-    public void A_package_records_the_SDK_unless_managers_with_that_SDK_would_refuse_the_field(string sdk, string? expected)
+    public void A_package_records_the_SDK_of_its_assembly(string sdk, string expected)
     {
         var path = _folder.Write("a/a.dll", "");
         File.WriteAllBytes(path, BuildAssembly(sdk));

@@ -81,7 +81,7 @@ internal sealed class RunSampler(RunnerStart start, Func<string, Action<Utf8Json
         }
         catch (ModuleCallException error)
         {
-            var reason = error.Errno == UnknownMethod ? "its runner is too old to have a profiler" : error.Message;
+            var reason = error.Errno == UnknownMethod ? "its runner has no profiler" : error.Message;
             throw new CommandException(Errno.NotSupported, Clean(reason));
         }
         catch (FormatException error)
