@@ -63,12 +63,19 @@ public sealed class PreviewModule : MgrModule
 
     private static string ReadScript(ReadOnlyMemory<byte> input)
     {
-        using var reader = new StreamReader(new MemoryStream(input.ToArray()), Encoding.UTF8, detectEncodingFromByteOrderMarks: true);
-        var script = reader.ReadToEnd();
-        return script.Contains('\0', StringComparison.Ordinal)
-            ? throw new CommandException(
-                ErrorCode.Invalid, "the input is not UTF-8 text; for a compiled CRUSH map, use 'preview osd setcrushmap -i FILE'")
-            : script;
+        const string NotText =
+            "the input is not UTF-8 text; save a runbook as UTF-8, or use 'preview osd setcrushmap -i FILE' for a compiled CRUSH map";
+        try
+        {
+            // Unless the encoding has a byte order mark of its own, the reader swaps it for a lenient one when the file has a mark.
+            using var reader = new StreamReader(new MemoryStream(input.ToArray()), new UTF8Encoding(true, throwOnInvalidBytes: true));
+            var script = reader.ReadToEnd();
+            return script.Contains('\0', StringComparison.Ordinal) ? throw new CommandException(ErrorCode.Invalid, NotText) : script;
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new CommandException(ErrorCode.Invalid, NotText);
+        }
     }
 
     private static Dictionary<string, string> ReadVariables(string[] assignments)

@@ -48,7 +48,7 @@ internal static class ForeignInput
         _ when text.Contains("# begin crush map", StringComparison.Ordinal) => Insufficient("a decompiled CRUSH map"),
         _ when text.Contains("# pveversion", StringComparison.Ordinal) => Insufficient("a Proxmox system report"),
         _ => Describe(TextSigns, mark => text.Contains(mark, StringComparison.Ordinal))
-            ?? $"is not a snapshot, a support bundle or the JSON output of 'ceph report'; {Remedy}",
+            ?? $"is not a snapshot, a support bundle or the JSON output of 'ceph report' in UTF-8; {Remedy}",
     };
 
     private static string? Describe(Sign[] signs, Func<string, bool> has) =>

@@ -56,9 +56,6 @@ internal sealed class SnapshotArchive : IDisposable
         }
     }
 
-    /// <summary>An editor on Windows adds a byte order mark to an entry that a user changes.</summary>
-    public static ReadOnlySpan<byte> WithoutByteOrderMark(ReadOnlySpan<byte> json) => json.StartsWith("\uFEFF"u8) ? json[3..] : json;
-
     public void Dispose()
     {
         _tar.Dispose();
@@ -119,7 +116,7 @@ internal sealed class SnapshotArchive : IDisposable
 
     private SnapshotManifest ReadManifest()
     {
-        var json = WithoutByteOrderMark(ReadFirstEntry());
+        var json = ReportText.ToUtf8(ReadFirstEntry()).Span;
         try
         {
             CheckKindAndFormat(JsonElement.Parse(json));

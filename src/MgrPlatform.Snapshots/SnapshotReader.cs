@@ -135,7 +135,7 @@ public static class SnapshotReader
         {
             try
             {
-                var json = SnapshotArchive.WithoutByteOrderMark(entries[entry]);
+                var json = ReportText.ToUtf8(entries[entry]).Span;
                 return SnapshotFormat.CountTokens(json) > SnapshotFormat.MaxJsonTokens
                     ? throw new SnapshotException($"{name} is too large: {entry} has more than {SnapshotFormat.MaxJsonTokens} JSON tokens")
                     : JsonSerializer.Deserialize(json, type) ?? throw new JsonException("it is null");

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
@@ -9,19 +10,24 @@ internal static class RequestBody
 {
     // The manager accepts commands of this depth.
     private static readonly JsonDocumentOptions Options = new() { MaxDepth = 16, AllowDuplicateProperties = false };
+    private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
 
     /// <summary>The body as an object; an empty body is an empty object.</summary>
     public static async Task<JsonObject> ReadObjectAsync(HttpContext context)
     {
-        using var body = new MemoryStream();
-        await context.Request.Body.CopyToAsync(body, context.RequestAborted);
-        return Parse(body.GetBuffer().AsSpan(0, (int)body.Length));
+        try
+        {
+            using var body = new StreamReader(context.Request.Body, Strict, detectEncodingFromByteOrderMarks: false, leaveOpen: true);
+            return Parse(Strict.GetBytes(await body.ReadToEndAsync(context.RequestAborted)));
+        }
+        catch (DecoderFallbackException)
+        {
+            throw ProblemException.BadRequest("invalid JSON in the request body: it is not UTF-8");
+        }
     }
 
     private static JsonObject Parse(ReadOnlySpan<byte> json)
     {
-        var byteOrderMark = "\uFEFF"u8;
-        json = json.StartsWith(byteOrderMark) ? json[byteOrderMark.Length..] : json;
         if (json.IsEmpty)
         {
             return [];
@@ -39,7 +45,7 @@ internal static class RequestBody
         }
     }
 
-    /// <exception cref="InvalidOperationException">A string has invalid UTF-8 or a lone surrogate.</exception>
+    /// <exception cref="InvalidOperationException">A string has a lone surrogate.</exception>
     private static void CheckStrings(ReadOnlySpan<byte> json)
     {
         var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = Options.MaxDepth });

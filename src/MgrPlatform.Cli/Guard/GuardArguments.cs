@@ -68,7 +68,7 @@ internal sealed class GuardArguments
         var input = Client.InputFile is { } path ? ReadFile(path) : default;
         var script = Client.Words switch
         {
-            [] => Encoding.UTF8.GetString(input.Span).TrimStart('\uFEFF'),
+            [] => ReadScript(input),
             [var line] => line,
             var words => ShellWords.Join(words),
         };
@@ -109,6 +109,20 @@ internal sealed class GuardArguments
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw new CommandLineException($"cannot read '{path}': {(Directory.Exists(path) ? "it is a directory" : error.Message)}");
+        }
+    }
+
+    private string ReadScript(ReadOnlyMemory<byte> input)
+    {
+        try
+        {
+            // Unless the encoding has a byte order mark of its own, the reader swaps it for a lenient one when the file has a mark.
+            using var reader = new StreamReader(new MemoryStream(input.ToArray()), new UTF8Encoding(true, throwOnInvalidBytes: true));
+            return reader.ReadToEnd();
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new CommandLineException($"'{Client.InputFile}' is not UTF-8 text; save it as UTF-8");
         }
     }
 

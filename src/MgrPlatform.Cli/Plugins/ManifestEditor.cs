@@ -48,7 +48,10 @@ internal static partial class ManifestEditor
 
     private static byte[] Add(byte[] json, CapabilityEntry entry)
     {
-        var start = json.AsSpan().StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0;
+        // The bytes are edited without decoding them, so that a byte order mark and comments in any code page stay unchanged.
+        using var file = new StreamReader(new MemoryStream(json), new UTF8Encoding(false));
+        file.Peek();
+        var start = file.CurrentEncoding.Preamble.Length;
         var reader = new Utf8JsonReader(json.AsSpan(start), Lenient);
         reader.Read();
         var root = Read(ref reader, start);

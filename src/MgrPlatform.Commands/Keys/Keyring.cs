@@ -34,7 +34,6 @@ public sealed class Keyring
     /// </exception>
     public static Keyring Parse(string text)
     {
-        text = text.TrimStart('\uFEFF');
         if (ParseKey(text) is { } alone)
         {
             return new Keyring([], alone);

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
@@ -66,7 +65,8 @@ internal sealed class SecretCommands(
             throw new CommandException(Errno.Invalid, "the secret is not UTF-8 text; save the file as UTF-8, or encode it as base64");
         }
 
-        var value = Encoding.UTF8.GetString(input).TrimStart('\uFEFF').TrimEnd('\r', '\n');
+        using var reader = new StreamReader(new MemoryStream(input.ToArray()));
+        var value = reader.ReadToEnd().TrimEnd('\r', '\n');
         return value.Length > 0
             ? value
             : throw new CommandException(Errno.Invalid, "the secret is empty; pass it with '-i FILE', or on standard input with '-i -'");

@@ -15,8 +15,6 @@ public static partial class ManifestReader
     private static readonly JsonDocumentOptions Lenient =
         new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true, MaxDepth = 16 };
 
-    private static ReadOnlySpan<byte> ByteOrderMark => [0xEF, 0xBB, 0xBF];
-
     /// <summary>Reads a manifest from its file, which may be anything: a module can write in its own folder.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     public static (PluginManifest? Manifest, ImmutableArray<string> Problems) ReadFile(string path)
@@ -41,12 +39,12 @@ public static partial class ManifestReader
 
         try
         {
-            using var document = JsonDocument.Parse(json.Span.StartsWith(ByteOrderMark) ? json[ByteOrderMark.Length..] : json, Lenient);
+            using var document = JsonDocument.Parse(new MemoryStream(json.ToArray()), Lenient);
             return new Reader().Read(document.RootElement);
         }
-        catch (JsonException) when (json.Span is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [_, 0, _, 0, ..] or [0, _, 0, ..])
+        catch (JsonException) when (json.Span.Contains((byte)0))
         {
-            return (null, [$"{PluginManifest.FileName} is saved as UTF-16; save it as UTF-8"]);
+            return (null, [$"{PluginManifest.FileName} is not UTF-8 text; save it as UTF-8"]);
         }
         catch (JsonException) when (json.Span.Trim(" \t\r\n"u8).IsEmpty)
         {

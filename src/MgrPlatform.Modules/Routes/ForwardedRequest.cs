@@ -98,7 +98,7 @@ internal sealed class ForwardedRequest
             return RouteReply.Error(400, $"the request's body is not valid {charset}");
         }
 
-        if (encoding is not UTF8Encoding)
+        if (charset is not ("utf-8" or "utf8"))
         {
             type.CharSet = "utf-8";
             _headers["content-type"] = type.ToString();
@@ -148,10 +148,18 @@ internal sealed class ForwardedRequest
         "utf-8" or "utf8" => new UTF8Encoding(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true),
         "us-ascii" or "ascii" => Encoding.GetEncoding("us-ascii", EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback),
         "iso-8859-1" or "latin1" => Encoding.Latin1,
-        "utf-16" or "utf-16le" or "utf-16be" => new UnicodeEncoding(
-            bigEndian: charset == "utf-16be" || _body is [0xFE, 0xFF, ..], byteOrderMark: false, throwOnInvalidBytes: true),
+        "utf-16" or "utf-16le" or "utf-16be" =>
+            Encoding.GetEncoding(FindCodePage(charset), EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback),
         _ => null,
     };
+
+    /// <summary>A byte order mark overrides the charset. The reader does not decode, because it would then replace invalid bytes.</summary>
+    private int FindCodePage(string charset)
+    {
+        using var reader = new StreamReader(new MemoryStream(_body), Encoding.GetEncoding(charset));
+        reader.Peek();
+        return reader.CurrentEncoding.CodePage;
+    }
 
     private static List<JsonProperty> Members(JsonElement parameters, string name) =>
         parameters.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? [.. value.EnumerateObject()] : [];

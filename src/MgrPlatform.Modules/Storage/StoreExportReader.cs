@@ -13,6 +13,7 @@ namespace MgrPlatform.Modules.Storage;
 internal static class StoreExportReader
 {
     private const string Advice = "create one with 'ceph module export NAME -o FILE'";
+    private const string NotUtf8 = "the file is not valid UTF-8; save it as UTF-8, or export it again with '-o FILE'";
 
     private static readonly string[] Fields =
         ["format", "encoding_check", "module", "store_version", "migrating_from", "stored_json", "values"];
@@ -44,7 +45,6 @@ internal static class StoreExportReader
     /// <summary>The first pass finds the size, because a buffer that grows needs up to three times the memory.</summary>
     public static byte[] Decompress(ReadOnlyMemory<byte> packed)
     {
-        var array = MemoryMarshal.TryGetArray(packed, out var segment) ? segment : packed.ToArray();
         try
         {
             long size = 0;
@@ -66,35 +66,41 @@ internal static class StoreExportReader
             throw Invalid("the file is compressed with gzip, but is damaged; copy or export it again");
         }
 
-        GZipStream Open() => new(new MemoryStream(array.Array!, array.Offset, array.Count), CompressionMode.Decompress);
+        GZipStream Open() => new(StreamOf(packed), CompressionMode.Decompress);
     }
 
+    private static MemoryStream StreamOf(ReadOnlyMemory<byte> bytes)
+    {
+        var array = MemoryMarshal.TryGetArray(bytes, out var segment) ? segment : bytes.ToArray();
+        return new MemoryStream(array.Array!, array.Offset, array.Count);
+    }
+
+    /// <summary>The reader only finds the encoding. Reading with it would copy a large file, and replace invalid UTF-16.</summary>
     private static ReadOnlyMemory<byte> ToUtf8(ReadOnlyMemory<byte> bytes)
     {
-        Encoding? wide = bytes.Span switch
-        {
-            [0xff, 0xfe, 0, 0, ..] => new UTF32Encoding(bigEndian: false, byteOrderMark: false, throwOnInvalidCharacters: true),
-            [0xff, 0xfe, ..] or [not 0, 0, not 0, 0, ..] =>
-                new UnicodeEncoding(bigEndian: false, byteOrderMark: false, throwOnInvalidBytes: true),
-            [0xfe, 0xff, ..] or [0, not 0, 0, not 0, ..] =>
-                new UnicodeEncoding(bigEndian: true, byteOrderMark: false, throwOnInvalidBytes: true),
-            _ => null,
-        };
+        using var reader = new StreamReader(StreamOf(bytes), new UTF8Encoding(false));
+        reader.Peek();
+        var encoding = reader.CurrentEncoding;
+        var text = bytes[encoding.Preamble.Length..];
+        var strict = Encoding.GetEncoding(encoding.CodePage, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
         try
         {
-            bytes = wide is null ? bytes : Encoding.UTF8.GetBytes(wide.GetString(bytes.Span)).AsMemory();
+            return strict is UTF8Encoding ? text : Encoding.UTF8.GetBytes(strict.GetString(text.Span));
         }
         catch (DecoderFallbackException)
         {
-            throw Invalid($"the file is truncated or damaged: it is not valid {wide?.WebName.ToUpperInvariant()}");
+            throw Invalid($"the file is truncated or damaged: it is not valid {strict.WebName.ToUpperInvariant()}");
         }
-
-        return bytes.Span is [0xef, 0xbb, 0xbf, ..] ? bytes[3..] : bytes;
     }
 
     private static void CheckSyntax(ReadOnlySpan<byte> text)
     {
         var content = text.Trim(" \t\r\n"u8);
+        if (content.Contains((byte)0))
+        {
+            throw Invalid(NotUtf8);
+        }
+
         if (content is not [(byte)'{', ..])
         {
             throw Invalid(content.IsEmpty
@@ -119,7 +125,7 @@ internal static class StoreExportReader
 
         if (!Utf8.IsValid(content))
         {
-            throw Invalid("the file is not valid UTF-8; save it as UTF-8, or export it again with '-o FILE'");
+            throw Invalid(NotUtf8);
         }
     }
 

@@ -37,6 +37,8 @@ internal sealed partial class ScriptReader
     public static List<ScriptCommand> Read(AssessmentRequest request, Func<ScriptCommand, string?> outputOf)
     {
         var reader = new ScriptReader(request, outputOf);
+
+        // A caller may have kept the marks of the files that it decoded. Before "ceph", this invisible character would hide a command.
         var script = request.Script.Replace("\uFEFF", "", StringComparison.Ordinal).ReplaceLineEndings("\n");
         reader.Validate(script);
         reader.Visit(new ShellParser(script, reader._limits, request.HasRootPrompts).Parse(), new ScriptCommand(0, "", []));

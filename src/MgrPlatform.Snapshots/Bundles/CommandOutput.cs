@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.RegularExpressions;
 using MgrPlatform.Snapshots.Reports;
 
@@ -53,7 +52,7 @@ internal static partial class CommandOutput
         var text = ReportText.ToUtf8(content);
         var head = ReportText.HeadOf(text.Span);
         var match = JsonStart().Match(head);
-        var start = Encoding.UTF8.GetByteCount(head.AsSpan(0, match.Index + match.Length));
+        var start = match.Index + match.Length;
         var end = ReportText.CleanValue(text.Span, start) ?? throw new InvalidDataException("it is truncated");
         var rest = ReportText.HeadOf(text.Span[end..]);
         if (rest.TrimStart() is [',' or ']' or '}', ..])
@@ -67,10 +66,13 @@ internal static partial class CommandOutput
         }
 
         // must-gather appends the output of each namespace's cluster to the same file.
-        return JsonStart().IsMatch(rest) ? throw new InvalidDataException("it has the output of several commands") : text[..end];
+        return JsonStart().IsMatch(rest)
+            ? throw new InvalidDataException("it has the output of several commands")
+            : ReportText.RequireUtf8(text[..end]);
     }
 
-    [GeneratedRegex(@"(^|\r)[\uFEFF \t]*(report [0-9]+ *|dumped all *)?(?=\{|\[\s*[{\]])", RegexOptions.Multiline)]
+    /// <summary>Joined files and copied text can have invisible characters, which are not ASCII, before the JSON.</summary>
+    [GeneratedRegex(@"(^|\r)[ \t\x80-\xff]*(report [0-9]+ *|dumped all *)?(?=\{|\[\s*[{\]])", RegexOptions.Multiline)]
     private static partial Regex JsonStart();
 
     [GeneratedRegex(@"""(\w{1,40})"" ?:")]

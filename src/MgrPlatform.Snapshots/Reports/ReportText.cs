@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Compression;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
@@ -46,13 +47,14 @@ internal static partial class ReportText
             throw new SnapshotException($"{name} has the checksum line of a report, but no JSON; save it with 'ceph report > FILE'");
         }
 
-        var start = Encoding.UTF8.GetByteCount(head.AsSpan(0, match.Index + match.Length - 1));
+        var start = match.Index + match.Length - 1;
         var end = CleanValue(text.Span, start) ?? throw new SnapshotException($"{name} is truncated: its JSON does not end; copy it again");
         var isRepeated = text.Span[..end].IndexOf("\"osdmap\""u8) >= 0 && text.Span[end..].IndexOf("\"osdmap\""u8) >= 0;
-        return isRepeated ? throw new SnapshotException($"{name} contains more than one report; keep only one") : text[..end];
+        return isRepeated ? throw new SnapshotException($"{name} contains more than one report; keep only one") : RequireUtf8(text[..end]);
     }
 
-    public static string HeadOf(ReadOnlySpan<byte> text) => Encoding.UTF8.GetString(text[..Math.Min(text.Length, HeadBytes)]);
+    /// <summary>For finding ASCII patterns. With Latin-1, an index into the result is also one into the bytes.</summary>
+    public static string HeadOf(ReadOnlySpan<byte> text) => Encoding.Latin1.GetString(text[..Math.Min(text.Length, HeadBytes)]);
 
     public static GZipStream? OpenGzip(Stream file)
     {
@@ -87,17 +89,21 @@ internal static partial class ReportText
         return content.GetBuffer().AsMemory(0, (int)content.Length);
     }
 
+    /// <summary>Leaves UTF-8 in place, because a report can be large. <see cref="RequireUtf8"/> checks the part that is JSON.</summary>
     public static Memory<byte> ToUtf8(Memory<byte> text)
     {
-        var encoding = text.Span switch
-        {
-            [0xff, 0xfe, 0, 0, ..] => Encoding.UTF32,
-            [0xff, 0xfe, ..] or [not 0, 0, not 0, 0, ..] => Encoding.Unicode,
-            [0xfe, 0xff, ..] or [0, not 0, 0, not 0, ..] => Encoding.BigEndianUnicode,
-            _ => Utf8.IsValid(text.Span) ? null : Encoding.UTF8,
-        };
-        return encoding is null ? text : Encoding.UTF8.GetBytes(encoding.GetString(text.Span));
+        var array = MemoryMarshal.TryGetArray<byte>(text, out var segment) ? segment : text.ToArray();
+        using var reader = new StreamReader(new MemoryStream(array.Array!, array.Offset, array.Count), new UTF8Encoding(false));
+        reader.Peek();
+        var encoding = reader.CurrentEncoding;
+        text = text[encoding.Preamble.Length..];
+        return encoding is UTF8Encoding ? text : Encoding.UTF8.GetBytes(encoding.GetString(text.Span));
     }
+
+    /// <exception cref="InvalidDataException">It has another encoding, in which names would be misread.</exception>
+    public static ReadOnlyMemory<byte> RequireUtf8(ReadOnlyMemory<byte> json) => Utf8.IsValid(json.Span) && !json.Span.Contains((byte)0)
+        ? json
+        : throw new InvalidDataException("its JSON is not UTF-8; save it as UTF-8");
 
     /// <summary>Blanks the text before an object or list, and replaces the numbers that JSON does not allow.</summary>
     /// <returns>Where the value ends, or null if it does not.</returns>
@@ -154,6 +160,7 @@ internal static partial class ReportText
         return word.Length;
     }
 
-    [GeneratedRegex(@"(^|\r)[\uFEFF \t]*(report [0-9]+ *)?\{", RegexOptions.Multiline)]
+    /// <summary>Joined files and copied text can have invisible characters, which are not ASCII, before the JSON.</summary>
+    [GeneratedRegex(@"(^|\r)[ \t\x80-\xff]*(report [0-9]+ *)?\{", RegexOptions.Multiline)]
     private static partial Regex JsonStart();
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Unicode;
 
 namespace MgrPlatform.Wire.Text;
 
@@ -20,11 +21,11 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
 {
     private const char End = '\0';
     private const int MaxQuoteLength = 32; // Shorter than any key, which has at least 40 characters.
-    private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
 
     // A file without line feeds may use carriage returns as line endings.
     private readonly string _text = text.Contains('\n') ? text : text.Replace('\r', '\n');
-    private int _position = text.StartsWith('\uFEFF') ? 1 : 0;
+    private int _position;
     private int _lineStart;
     private int _line = 1;
 
@@ -48,11 +49,13 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
     {
         try
         {
-            return Strict.GetString(file);
+            using var reader = new StreamReader(new MemoryStream(file.ToArray()), Strict, detectEncodingFromByteOrderMarks: false);
+            return reader.ReadToEnd();
         }
-        catch (DecoderFallbackException error)
+        catch (DecoderFallbackException)
         {
-            var line = 1 + file[..Math.Clamp(error.Index, 0, file.Length)].Count((byte)'\n');
+            Utf8.ToUtf16(file, new char[file.Length], out var validBytes, out _, replaceInvalidSequences: false);
+            var line = 1 + file[..validBytes].Count((byte)'\n');
             throw new ConfFormatException(line, 0, "", "the file is not valid UTF-8; save it as UTF-8");
         }
     }

@@ -13,6 +13,31 @@ public sealed class GuardCommandTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
+    [Theory]
+    [InlineData("236D C3BC 0A", "#mü\n")]
+    [InlineData("EFBBBF 236D C3BC 0A", "#mü\n")]
+    [InlineData("FFFE 2300 6D00 FC00 0A00", "#mü\n")]
+    [InlineData("236D FC 0A", null)]
+    [InlineData("EFBBBF 236D FC 0A", null)]
+    public void A_script_is_read_as_UTF8_or_by_its_byte_order_mark(string bytes, string? expected)
+    {
+        var path = Path.GetTempFileName();
+        try
+        {
+            File.WriteAllBytes(path, Convert.FromHexString(bytes.Replace(" ", "", StringComparison.Ordinal)));
+            string? script = null;
+
+            var error = Record.Exception(() => script = new GuardArguments(["-i", path, "--", "true"]).ReadChange().Script);
+
+            Assert.Equal(expected, script);
+            Assert.Equal(expected is null ? $"'{path}' is not UTF-8 text; save it as UTF-8" : null, error?.Message);
+        }
+        finally
+        {
+            File.Delete(path);
+        }
+    }
+
     [Fact]
     public void Everything_after_the_separator_belongs_to_the_command()
     {

@@ -80,10 +80,11 @@ public sealed class ReportTests
     [Theory]
     [InlineData("report 123\n", "", "utf-8")]
     [InlineData("report 123", "", "utf-8")]
+    [InlineData("report 123\n\uFEFF", "", "utf-8")]
     [InlineData("", "report 123\n", "utf-8")]
     [InlineData("\uFEFF# cephadm shell -- ceph report\nInferring fsid\n", "\n[root@a ~]# ", "utf-8")]
     [InlineData("\uFEFFreport 123\n", "", "utf-16")]
-    [InlineData("", "", "utf-16BE")]
+    [InlineData("\uFEFF", "", "utf-16BE")]
     [InlineData("f\u00fcr Support\n", "", "latin1")]
     public void A_report_opens_despite_surrounding_text_CRLF_or_another_encoding(string before, string after, string encoding)
     {
@@ -94,6 +95,17 @@ public sealed class ReportTests
 
         Assert.Equal("inf \"} nan", snapshot.CephVersion);
         AssertStatesAsReported(snapshot);
+    }
+
+    [Theory]
+    [InlineData("latin1", "its JSON is not UTF-8")]
+    [InlineData("utf-16", "its JSON is not UTF-8")]
+    [InlineData("utf-16BE", "'ceph report' in UTF-8")]
+    public void A_report_in_another_encoding_without_a_byte_order_mark_is_refused(string encoding, string expected)
+    {
+        var file = Encoding.GetEncoding(encoding).GetBytes("""{"city": "Zürich",""" + _report.ToString()[1..]);
+
+        Assert.Contains(expected, Assert.Throws<SnapshotException>(() => Read(file)).Message, StringComparison.Ordinal);
     }
 
     [Theory]

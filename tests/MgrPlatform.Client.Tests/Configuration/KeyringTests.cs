@@ -48,7 +48,7 @@ public sealed class KeyringTests : IDisposable
     [InlineData("[{\"entity\":\"client.admin\",\"key\":\"KEY\",\"caps\":{\"mon\":\"allow r\"}}]\n")]
     [InlineData("{\"auth_dump\": [{\"entity\": \"mgr.x\", \"caps\": {}}, {\"entity\": \"client.admin\", \"key\": \"KEY\"}]}")]
     [InlineData("{\"key\":\"KEY\"}")]
-    [InlineData("\uFEFF[client.admin]\r\n\tkey = KEY\r\n")]
+    [InlineData("[client.admin]\r\n\tkey = KEY\r\n")]
     [InlineData("[client.admin]\n\tkey = \"KEY\"   # of the backup host\n")]
     [InlineData("[client.admin]\n\tkey = KEY\n\tcaps mon = \"allow r; allow command x\"\n")]
     [InlineData("KEY\n")]
@@ -58,6 +58,25 @@ public sealed class KeyringTests : IDisposable
         {
             var found = KeyringFile.Parse(text.Replace("KEY", key, StringComparison.Ordinal), "k").Find(Admin);
             Assert.Equal(key.TrimEnd('='), found!.Key!.ToBase64().TrimEnd('='));
+        }
+    }
+
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    public void A_file_with_a_byte_order_mark_is_read(string encoding)
+    {
+        var path = Path.GetTempFileName();
+        try
+        {
+            File.WriteAllText(path, $"[client.admin]\r\n\tkey = {OldKey}\r\n", System.Text.Encoding.GetEncoding(encoding));
+
+            Assert.Equal(OldKey, KeyringFile.Read(path).Find(Admin)!.Key!.ToBase64());
+        }
+        finally
+        {
+            File.Delete(path);
         }
     }
 

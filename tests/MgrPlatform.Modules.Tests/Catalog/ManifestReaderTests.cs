@@ -12,8 +12,8 @@ public sealed class ManifestReaderTests
     [InlineData("FFFE7B007D00")]
     [InlineData("FEFF007B007D")]
     [InlineData("7B007D00")]
-    public void A_UTF16_manifest_is_refused_with_its_encoding(string bytes) => Assert.Equal(
-        "plugin.json is saved as UTF-16; save it as UTF-8", Assert.Single(ManifestReader.Read(Convert.FromHexString(bytes)).Problems));
+    public void A_UTF16_manifest_is_refused_with_the_remedy(string bytes) => Assert.Equal(
+        "plugin.json is not UTF-8 text; save it as UTF-8", Assert.Single(ManifestReader.Read(Convert.FromHexString(bytes)).Problems));
 
     [Fact]
     public void A_full_manifest_is_read()

@@ -47,7 +47,6 @@ public sealed class StoreExportTests
     [Theory]
     [InlineData("utf-8", "\uFEFF")]
     [InlineData("utf-16", "\uFEFF")]
-    [InlineData("utf-16", "")]
     [InlineData("utf-16BE", "\uFEFF")]
     [InlineData("utf-32", "\uFEFF")]
     public void A_file_that_was_saved_on_Windows_gives_the_same_values(string encoding, string mark)
@@ -88,18 +87,31 @@ public sealed class StoreExportTests
     [Fact]
     public void A_file_that_was_converted_with_the_wrong_code_page_is_refused()
     {
-        AssertRefused(Encoding.Unicode.GetBytes(Encoding.Latin1.GetString(Sample)), "changed the export's non-ASCII characters");
+        AssertRefused(Encoding.Unicode.GetBytes('\uFEFF' + Encoding.Latin1.GetString(Sample)), "changed the export's non-ASCII characters");
         AssertRefused(Encoding.ASCII.GetBytes(Encoding.UTF8.GetString(Sample)), "changed the export's non-ASCII characters");
         AssertRefused(Encoding.Latin1.GetBytes(Encoding.UTF8.GetString(Sample)), "not valid UTF-8");
     }
 
     [Fact]
+    public void Invalid_text_is_refused_after_a_byte_order_mark_and_so_is_UTF16_without_one()
+    {
+        var text = Encoding.UTF8.GetString(Sample);
+        var wide = Encoding.Unicode.GetBytes('\uFEFF' + text);
+        wide[(2 * text.IndexOf("Zürich", StringComparison.Ordinal)) + 3] = 0xd8; // Half of a surrogate pair
+
+        AssertRefused(wide, "not valid UTF-16");
+        AssertRefused([.. Encoding.UTF8.Preamble, .. Encoding.Latin1.GetBytes(text)], "not valid UTF-8");
+        AssertRefused(Encoding.Unicode.GetBytes(text), "save it as UTF-8");
+        AssertRefused(Encoding.BigEndianUnicode.GetBytes(text), "save it as UTF-8");
+    }
+
+    [Fact]
     public void A_file_that_is_cut_at_any_byte_is_refused_as_truncated()
     {
-        var wide = Encoding.Unicode.GetBytes(Encoding.UTF8.GetString(Sample));
+        var wide = Encoding.Unicode.GetBytes('\uFEFF' + Encoding.UTF8.GetString(Sample));
 
         Assert.All(Enumerable.Range(1, Sample.Length - 2), length => AssertRefused(Sample[..length], "truncated"));
-        Assert.All(Enumerable.Range(4, wide.Length - 6), length => AssertRefused(wide[..length], "truncated"));
+        Assert.All(Enumerable.Range(3, wide.Length - 5), length => AssertRefused(wide[..length], "truncated"));
     }
 
     [Theory]
