@@ -17,11 +17,11 @@ internal static class PackageSubcommands
             new Command("sign", "Sign a package with a private key") { path, pem },
             async (parsed, cancellationToken) =>
             {
-                using var key = PackageSignature.ReadPrivateKey(
-                    await File.ReadAllBytesAsync(parsed.GetRequiredValue(pem), cancellationToken), out var publicKey);
+                var file = await File.ReadAllBytesAsync(parsed.GetRequiredValue(pem), cancellationToken);
+                using var key = PackageSignature.ReadPrivateKey(file);
                 PackageWriter.Sign(parsed.GetRequiredValue(path), key);
-                var fingerprint = PackageSignature.Fingerprint(publicKey);
-                return Describe(parsed.GetRequiredValue(path), $"signed with key {fingerprint}");
+                var fingerprint = PackageSignature.Fingerprint(key);
+                return Describe(parsed.GetRequiredValue(path), fingerprint is null ? "signed" : $"signed with key {fingerprint}");
             });
     }
 

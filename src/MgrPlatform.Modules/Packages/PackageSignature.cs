@@ -1,5 +1,5 @@
-using System.Formats.Asn1;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.Modules.Packages;
@@ -11,20 +11,35 @@ public static class PackageSignature
     private const int MaxFileSize = 64 * 1024;
     private const string PrivateMark = "PRIVATE KEY-----";
 
-    /// <param name="publicKey">Its public key, encoded as <c>openssl pkey -pubout -outform DER</c> does.</param>
     /// <exception cref="CommandException">The file does not hold a usable private key.</exception>
-    public static ECDsa ReadPrivateKey(ReadOnlyMemory<byte> pem, out byte[] publicKey)
+    public static ECDsa ReadPrivateKey(ReadOnlyMemory<byte> pem)
     {
         var text = TextOf(pem);
-        var encoding = Decode(text, "PRIVATE KEY", EcKeyEncoding.ReadPkcs8) ?? Decode(text, "EC PRIVATE KEY", EcKeyEncoding.ReadPrivate);
-        var key = Import(encoding) ?? throw new CommandException(
+        var key = ECDsa.Create();
+        try
+        {
+            key.ImportFromPem(FindBlock(text, "PRIVATE KEY") ?? FindBlock(text, "EC PRIVATE KEY"));
+            if (key.KeySize >= MinKeySize)
+            {
+                return key;
+            }
+        }
+        catch (Exception error) when (IsBadKey(error))
+        {
+            // The advice is the same for every reason.
+        }
+
+        key.Dispose();
+        throw new CommandException(
             Errno.Invalid,
-            "the key file must contain a private ECDSA key in PEM format, with at least 256 bits and no passphrase; "
-                + "create one with 'openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out key.pem'");
-        var point = encoding!.Point ?? EcKeyEncoding.ReadPublic(key.ExportSubjectPublicKeyInfo()).Point;
-        publicKey = (encoding with { Point = point }).ToSubjectPublicKeyInfo();
-        return key;
+            "the key file must contain a private ECDSA key in PEM format, with at least 256 bits, no passphrase and no compressed point; "
+                + "create one with 'openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out key.pem', "
+                + "or convert this one with 'openssl ec -in FILE -conv_form uncompressed -out key.pem'");
     }
+
+    /// <returns>Null for a key with explicit curve parameters, which .NET encodes differently from OpenSSL.</returns>
+    public static string? Fingerprint(ECDsa key) =>
+        key.ExportParameters(includePrivateParameters: false).Curve.IsNamed ? Fingerprint(key.ExportSubjectPublicKeyInfo()) : null;
 
     /// <summary>A public key's fingerprint: the beginning of <c>openssl pkey -pubout -outform DER | sha256sum</c>.</summary>
     public static string Fingerprint(byte[] publicKey) => Convert.ToHexStringLower(SHA256.HashData(publicKey))[..32];
@@ -39,12 +54,13 @@ public static class PackageSignature
                 Errno.Invalid, "this is a private key; pass its public key instead: 'openssl pkey -in key.pem -pubout -out key.pub'");
         }
 
-        var encoding = Decode(text, "PUBLIC KEY", EcKeyEncoding.ReadPublic);
-        using var key = Import(encoding) ?? throw new CommandException(
+        // The bytes are kept as they are, because the fingerprint depends on their encoding.
+        var der = FindBlock(text, "PUBLIC KEY") is { } block ? Convert.FromBase64String(block[PemEncoding.Find(block).Base64Data]) : [];
+        using var key = ImportPublic(der) ?? throw new CommandException(
             Errno.Invalid,
             $"pass a public ECDSA key in PEM format, with at least 256 bits, with {option} FILE; "
                 + "export one with 'openssl ec -in key.pem -pubout -param_enc named_curve -out key.pub'");
-        return encoding!.ToSubjectPublicKeyInfo();
+        return der;
     }
 
     /// <summary>Whether two public keys are the same, however they are encoded.</summary>
@@ -53,7 +69,11 @@ public static class PackageSignature
         using ECDsa? first = ImportPublic(one), second = ImportPublic(other);
         return first is not null && second is not null && PointOf(first).SequenceEqual(PointOf(second));
 
-        static byte[] PointOf(ECDsa key) => EcKeyEncoding.ReadPublic(key.ExportSubjectPublicKeyInfo()).Point!;
+        static byte[] PointOf(ECDsa key)
+        {
+            var point = key.ExportParameters(includePrivateParameters: false).Q;
+            return [.. point.X!, .. point.Y!];
+        }
     }
 
     internal static byte[] Sign(byte[] contents, ECDsa key) =>
@@ -75,61 +95,49 @@ public static class PackageSignature
 
     private static string TextOf(ReadOnlyMemory<byte> pem) => pem.Length <= MaxFileSize ? SavedText.Of(pem) : "";
 
-    private static bool IsBadKey(Exception error) =>
-        error is AsnContentException or ArgumentException or CryptographicException or PlatformNotSupportedException;
+    private static bool IsBadKey(Exception error) => error is ArgumentException or CryptographicException or PlatformNotSupportedException;
 
-    /// <returns>Null unless the text has exactly one block with this label, and that is an EC key.</returns>
-    private static EcKeyEncoding? Decode(ReadOnlySpan<char> text, string label, Func<byte[], EcKeyEncoding> read)
+    /// <returns>Null unless the text has exactly one PEM block with this label.</returns>
+    private static string? FindBlock(ReadOnlySpan<char> text, string label)
     {
-        List<byte[]> blocks = [];
+        List<string> blocks = [];
         for (; PemEncoding.TryFind(text, out var block); text = text[block.Location.End..])
         {
             if (text[block.Label].SequenceEqual(label))
             {
-                blocks.Add(Convert.FromBase64String(text[block.Base64Data].ToString()));
+                blocks.Add(text[block.Location].ToString());
             }
         }
 
-        return blocks is [var der] ? Decode(der, read) : null;
+        return blocks is [var only] ? only : null;
     }
 
-    private static EcKeyEncoding? Decode(byte[] der, Func<byte[], EcKeyEncoding> read)
-    {
-        try
-        {
-            return read(der);
-        }
-        catch (Exception error) when (IsBadKey(error))
-        {
-            return null;
-        }
-    }
-
-    private static ECDsa? ImportPublic(byte[] der) => Import(Decode(der, EcKeyEncoding.ReadPublic));
-
+    /// <summary>
+    /// A trusted key can have a compressed point, which <see cref="ECDsa"/> cannot import. A certificate's key is read by OpenSSL, which
+    /// accepts every encoding, so the key is wrapped in a certificate that serves no other purpose.
+    /// </summary>
     /// <returns>Null when the key is invalid or too short.</returns>
-    private static ECDsa? Import(EcKeyEncoding? encoding)
+    private static ECDsa? ImportPublic(byte[] der)
     {
-        if (encoding is null)
-        {
-            return null;
-        }
-
-        var key = ECDsa.Create();
         try
         {
-            encoding.ImportInto(key);
-            if (key.KeySize >= MinKeySize)
+            var name = new X500DistinguishedName("CN=package key");
+            var request = new CertificateRequest(name, PublicKey.CreateFromSubjectPublicKeyInfo(der, out _), HashAlgorithmName.SHA256);
+            using var issuer = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+            using var certificate = request.Create(
+                name, X509SignatureGenerator.CreateForECDsa(issuer), DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch, serialNumber: [1]);
+            var key = certificate.GetECDsaPublicKey();
+            if (key?.KeySize >= MinKeySize)
             {
                 return key;
             }
+
+            key?.Dispose();
+            return null;
         }
         catch (Exception error) when (IsBadKey(error))
         {
-            // The caller's advice is the same for every reason.
+            return null;
         }
-
-        key.Dispose();
-        return null;
     }
 }
