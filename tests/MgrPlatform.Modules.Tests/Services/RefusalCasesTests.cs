@@ -9,7 +9,6 @@ using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Services;
 
-/// <summary>The SDKs run the same cases against their in-memory test hosts.</summary>
 public sealed partial class RefusalCasesTests
 {
     [Fact]
