@@ -74,9 +74,9 @@ class Host:
         self.data_dir: str = init.get("data_dir") or ""
         self.options = Options(stored_texts(init, "options"), self.mgr_id)
         self.store = LocalCopy(init.get("store") or {})
-        self.is_ceph_module: bool = init.get("documents") == "private"
+        self.is_ceph_module: bool = bool(init.get("for_ceph_mgr"))
         """Written for ceph-mgr, without a manifest: it is allowed everything, and expects of every call what ceph-mgr does."""
-        self._documents = Documents(channel.request, not self.is_ceph_module, scope.current().documents())
+        self._documents = Documents(channel.request, init.get("documents") != "private", scope.current().documents())
         self._session = threading.local()
         self.batches = Batches(channel.request)
         self.queries = PerfQueries(channel.request)

@@ -233,7 +233,7 @@ class Runner:
         location = name, params["path"], params.get("entry")
         plugin: Plugin = scope.current().private_plugin(*location) or Plugin(*location)
         self._profiles.folder = plugin.path
-        plugin.put_on_path(self._sdk_path, bool(params.get("for_ceph_mgr")))
+        plugin.put_on_path(self._sdk_path, self._host.is_ceph_module)
         lost = scope.current().lost_commands = lost_commands.LostCommands(plugin.path)
         try:
             is_telemetry = self._host.is_ceph_module and name == "telemetry"

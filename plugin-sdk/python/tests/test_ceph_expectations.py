@@ -64,7 +64,7 @@ class Probe(unittest.TestCase):
             folder = plugins.write("probe", {"__init__.py": "from .module import Module\n", "module.py": PROBE})
             self.runner = RunnerProcess(folder, cluster=self.cluster, python=PYTHON)
             self.addCleanup(self.runner.close)
-            self.runner.initialize(documents="private")
+            self.runner.initialize(documents="private", for_ceph_mgr=True)
         answer = self.runner.command("try", what=what)
         return answer["stdout"], answer["stderr"]
 
@@ -213,7 +213,7 @@ class WornDisks(unittest.TestCase):
             "smart": (0, json.dumps(self.SMART), ""),
             "config-key get": lambda cmd: (0, kept[cmd["key"]], "") if cmd["key"] in kept else (-errno.ENOENT, "", "no such key")})
         with RunnerProcess(os.path.join(plugins.root, "devicehealth"), cluster=cluster, python=PYTHON) as runner:
-            runner.initialize(documents="private")
+            runner.initialize(documents="private", for_ceph_mgr=True)
             self.assertEqual(runner.command("device scrape-health-metrics"), {"retval": 0, "stdout": "", "stderr": ""})
             self.assertEqual(runner.stdout().split("\n"), ["recorded ssd", "recorded nvme", "recorded disk", ""])
             self.assertIn("does not contain a device record", runner.log_line("wear level of nvme")["message"])

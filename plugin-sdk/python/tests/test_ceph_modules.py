@@ -77,7 +77,7 @@ class Installed(unittest.TestCase):
     def run_module(self, name, cluster=None, **changes):
         runner = RunnerProcess(os.path.join(CEPH, name), cluster=cluster, python=PYTHON)
         self.addCleanup(runner.close)
-        self.declared = runner.initialize(documents="private", **changes)
+        self.declared = runner.initialize(documents="private", for_ceph_mgr=True, **changes)
         runner.call("start")
         return runner
 
@@ -88,7 +88,7 @@ class Installed(unittest.TestCase):
     def test_the_modules_load_with_their_commands_options_and_notify_types(self):
         for name, expected in LOADS.items():
             with self.subTest(name), RunnerProcess(os.path.join(CEPH, name), python=PYTHON) as runner:
-                declared = runner.initialize(documents="private")
+                declared = runner.initialize(documents="private", for_ceph_mgr=True)
                 self.assertEqual((len(declared["commands"]), len(declared["options"]) - 4, declared["notify_types"]), expected)
                 if name == "influx":
                     self.assertEqual((declared["can_run"], declared["can_run_reason"]), (False, "influxdb python module not found"))
@@ -98,7 +98,7 @@ class Installed(unittest.TestCase):
     def test_modules_that_need_librados_say_so_where_there_is_no_cluster(self):
         for name, file in NEED_RADOS.items():
             with self.subTest(name), RunnerProcess(os.path.join(CEPH, name), python=PYTHON) as runner:
-                declared = runner.initialize(documents="private")
+                declared = runner.initialize(documents="private", for_ceph_mgr=True)
                 self.assertEqual(declared["can_run"], False)
                 self.assertRegex(declared["can_run_reason"],
                                  r"librados is not available.*%s:\d+\)$" % file)
@@ -106,16 +106,16 @@ class Installed(unittest.TestCase):
     def test_snap_schedule_needs_a_file_system_map(self):
         with RunnerProcess(os.path.join(CEPH, "snap_schedule"), python=PYTHON) as runner:
             with self.assertRaises(CallFailed) as caught:
-                runner.initialize(documents="private")
+                runner.initialize(documents="private", for_ceph_mgr=True)
             self.assertTrue(caught.exception.data["file"].endswith("schedule_client.py"))
         cluster = FakeCluster(documents={"fs_map": {"filesystems": [], "standbys": []}})
         with RunnerProcess(os.path.join(CEPH, "snap_schedule"), cluster=cluster, python=PYTHON) as runner:
-            self.assertEqual(len(runner.initialize(documents="private")["commands"]), 8)
+            self.assertEqual(len(runner.initialize(documents="private", for_ceph_mgr=True)["commands"]), 8)
 
     def test_an_empty_folder_is_not_a_module(self):
         with RunnerProcess(os.path.join(CEPH, "osd_perf_query"), python=PYTHON) as runner:
             with self.assertRaisesRegex(CallFailed, "there is no module.py"):
-                runner.initialize(documents="private")
+                runner.initialize(documents="private", for_ceph_mgr=True)
 
     def test_ceph_s_status_prints_the_recorded_tables(self):
         sys.path.insert(0, FSSTATUS_TESTS)

@@ -32,7 +32,7 @@ class Databases(unittest.TestCase):
         cluster.rados_login = login
         self.runner = RunnerProcess(Plugins(self).write("probe", module), cluster=cluster, python=PYTHON)
         self.addCleanup(self.runner.close)
-        return self.runner.initialize(documents="private")
+        return self.runner.initialize(documents="private", for_ceph_mgr=True)
 
     def test_a_module_that_opens_one_does_not_load_without_the_library_and_the_error_names_the_package(self):
         with self.assertRaisesRegex(CallFailed, "package libsqlite3-mod-ceph .*libnowhere.* 'ceph module reload probe'$"):

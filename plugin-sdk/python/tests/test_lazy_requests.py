@@ -56,7 +56,7 @@ class Telemetry(unittest.TestCase):
     def test_a_missing_library_fails_the_load(self):
         folder = Plugins(self).write("telemetry", "import requests\n")
         with RunnerProcess(folder, flags=["-S"]) as runner, self.assertRaisesRegex(CallFailed, "requests"):
-            runner.initialize(documents="private")
+            runner.initialize(documents="private", for_ceph_mgr=True)
 
     def check_sending(self, root, wrapper):
         installed = pathlib.Path(root + "/usr/share/ceph/mgr")
@@ -75,7 +75,7 @@ class Telemetry(unittest.TestCase):
 
         python = "/bin/bash" if wrapper else "/usr/bin/python3"
         with RunnerProcess(folder, python=python, flags=wrapper, environment={"no_proxy": "*"}) as runner:
-            runner.initialize(documents="private")
+            runner.initialize(documents="private", for_ceph_mgr=True)
             runner.call("start")
             reply = runner.command("probe", url="http://127.0.0.1:%d/report" % server.server_port)
 

@@ -77,7 +77,7 @@ class ModulesOwnClient(unittest.TestCase):
     def test_a_ceph_module_gets_one_messenger_thread_unless_the_operator_has_set_a_number(self):
         for options, threads in ({}, "1"), ({"ms_async_op_threads": "3"}, "3"):
             with self.subTest(options):
-                runner = self.start(dict(LOGIN, options=options), {"rados.py": RADOS}, documents="private")
+                runner = self.start(dict(LOGIN, options=options), {"rados.py": RADOS}, documents="private", for_ceph_mgr=True)
                 did = eval(runner.command("open")["stdout"])[2]
                 self.assertEqual(dict(did[1:])["ms_async_op_threads"], threads)
 
