@@ -72,23 +72,6 @@ public sealed class LeftOutTests
         Assert.Equal(epoch, rig.Leader.Machine.Epoch);
     }
 
-    [Fact]
-    public void No_disk_counts_as_failing_while_a_peer_runs_an_older_release()
-    {
-        var rig = QuorumRig.WithQuorum(3);
-        var epoch = rig.Leader.Machine.Epoch;
-        rig.Alter = static (from, message) => from.Name == "c" && message is PingMessage { Links: { } links } ping
-            ? ping with { Links = links with { Disk = null, Quorum = null } }
-            : message;
-        rig.Advance(2 * Second);
-
-        rig["b"].Step(new QuorumInput.Received(rig["a"].Address, new PingMessage(10.5 * Second, PingKind.Stalled)));
-        rig["a"].Step(new QuorumInput.Stored(0, 10.5 * Second));
-        rig.Advance(10 * Second);
-
-        Assert.Equal(epoch, rig["a"].Machine.Epoch);
-    }
-
     /// <summary>Delivers the ping that the driver of this monitor sends during a sync.</summary>
     private static void ReportSync(QuorumRig rig, string name, TimeSpan age)
     {

@@ -72,7 +72,7 @@ public sealed class SlowHardwareTests
     }
 
     [Fact]
-    public void A_peon_of_an_older_release_limits_the_lease_to_mon_lease()
+    public void The_shortest_promise_of_a_peon_limits_every_lease()
     {
         var rig = WithSlowSyncs(0);
         rig.Alter = static (from, message) => from.Name == "c" && message is PaxosMessage paxos

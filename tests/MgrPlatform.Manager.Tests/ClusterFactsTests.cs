@@ -1,3 +1,4 @@
+using MgrPlatform.Client;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Modules.Backend;
 
@@ -19,11 +20,19 @@ public sealed class ClusterFactsTests
     [Fact]
     public void Fencing_is_left_to_the_monitors_only_when_all_of_them_support_it()
     {
-        var upgraded = Own("a");
-        upgraded.Item2["mgrp_fencing"] = "term";
+        Assert.Equal(MonitorKind.Mgrp, Read(Own("a")).Monitors);
+        Assert.Equal(MonitorKind.Ceph, Read(Own("a"), Cephs("b")).Monitors);
+    }
 
-        Assert.Equal(MonitorKind.MgrpWithFencing, Read(upgraded).Monitors);
-        Assert.Equal(MonitorKind.Mgrp, Read(upgraded, Own("b")).Monitors);
+    [Fact]
+    public void A_manager_refuses_an_mgrp_monitor_without_fencing()
+    {
+        var old = Own("b");
+        old.Item2.Remove("mgrp_fencing");
+
+        var error = Assert.Throws<ClientException>(Read(Own("a"), old, Cephs("c")).RequireSupportedMonitors);
+
+        Assert.Contains("Upgrade the monitors first", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -64,8 +73,8 @@ public sealed class ClusterFactsTests
     private static (DaemonKey, Dictionary<string, string>) Cephs(string name) =>
         (new DaemonKey("mon", name), new Dictionary<string, string> { ["ceph_version"] = Version });
 
-    // The key is spelled out: it is a contract between two rooms that do not know each other.
+    // The keys are spelled out, because they are a contract between two projects that do not reference each other.
     private static (DaemonKey, Dictionary<string, string>) Own(string name) => (
         new DaemonKey("mon", name),
-        new Dictionary<string, string> { ["ceph_version"] = Version, ["mgrp_command_table"] = "any beacon" });
+        new Dictionary<string, string> { ["ceph_version"] = Version, ["mgrp_command_table"] = "any beacon", ["mgrp_fencing"] = "term" });
 }

@@ -166,7 +166,7 @@ public sealed class Cluster
         SyncMaxPayloadKeys = chunk * _random.Pick([2, 5, 30]),
         SyncMaxPayloadSize = chunk * _random.Pick([64, 4096]),
         SyncTimeout = TimeSpan.FromSeconds(SyncTime is null ? 3 : 10),
-        LargeValueSize = kept == 20 ? int.MaxValue : 0, // Commits without their value, and with it as for a peon of an older release.
+        LargeValueSize = kept == 20 ? int.MaxValue : 0, // Commits without their value, and with it.
         EmitFailpoints = true,
     };
 }

@@ -26,11 +26,6 @@ public enum CommandTraits
     /// </summary>
     Admin = 1 << 5,
 
-    /// <summary>
-    /// The command stores data that a monitor of format 1 would misread, so it is refused until all monitors are upgraded.
-    /// </summary>
-    Format2 = 1 << 6,
-
     /// <summary>It belongs to a Ceph feature that mgrp lacks. It has no handler, and fails with its help text as the reason.</summary>
-    Unsupported = 1 << 7,
+    Unsupported = 1 << 6,
 }

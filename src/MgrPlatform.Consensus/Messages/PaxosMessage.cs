@@ -27,16 +27,13 @@ public sealed record PaxosMessage : QuorumMessage
 
     /// <summary>
     /// In a <c>Last</c>, the proposal number of the uncommitted value. In an <c>Accept</c>, that of the accepted value if the commit may
-    /// omit it; older releases send 0 there and ignore it.
+    /// omit it, and otherwise 0.
     /// </summary>
     public ulong UncommittedPn { get; init; }
 
     public TimeSpan Lease { get; init; }
 
-    /// <summary>
-    /// In a peon's reply, the length of the lease that it promises to honor. Zero, which older releases always send, means
-    /// <c>mon_lease</c>.
-    /// </summary>
+    /// <summary>In a peon's reply, the length of the lease that it promises to honor. Zero means <c>mon_lease</c>.</summary>
     public TimeSpan LeaseLength { get; init; }
 
     public TimeSpan Sent { get; init; }

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Consensus.Messages;
 
-/// <summary>What <see cref="PingMessage.Stamp"/> means. Older releases treat every kind as <see cref="Alive"/>.</summary>
+/// <summary>What <see cref="PingMessage.Stamp"/> means.</summary>
 public enum PingKind
 {
     /// <summary>The stamp is unused.</summary>

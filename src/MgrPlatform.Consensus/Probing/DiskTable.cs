@@ -55,17 +55,13 @@ internal sealed class DiskTable(MachineContext context)
 
     private bool IsLeftOut => context.Quorum is null && context.Links.SeesQuorum;
 
-    // An older release orders the candidates only by rank. Two candidates that disagree could vote for each other forever.
-    private bool HasOlderPeer => context.OtherRanks.Any(rank => PeerAt(rank).IsOlderRelease && context.Links.IsLinked(rank));
-
-    public bool IsFailing(int rank) =>
-        (rank == context.Rank ? _history.IsFailing : Find(rank)?.Report?.IsFailing == true) && !HasOlderPeer;
+    public bool IsFailing(int rank) => rank == context.Rank ? _history.IsFailing : Find(rank)?.Report?.IsFailing == true;
 
     /// <summary>Orders the candidates: 0 can form a fast quorum, 1 needs a failing disk for a majority, and 2 has one itself.</summary>
     public int Handicap(int rank)
     {
         var report = rank == context.Rank ? context.Links.Own?.Disk : Find(rank)?.Report;
-        return IsFailing(rank) ? 2 : report?.NeedsFailingDisk == true && !HasOlderPeer ? 1 : 0;
+        return IsFailing(rank) ? 2 : report?.NeedsFailingDisk == true ? 1 : 0;
     }
 
     /// <summary>Whether the quorum or the election does without this peer, so that its delays must not extend any timeout.</summary>
@@ -116,7 +112,7 @@ internal sealed class DiskTable(MachineContext context)
             _ownStall = new Stall(length, context.Now);
         }
 
-        if (length >= SyncPings.LongSync && IsOutlier(context.Rank, length) && !HasOlderPeer)
+        if (length >= SyncPings.LongSync && IsOutlier(context.Rank, length))
         {
             _beforeOutlier ??= _history;
             _history = _history.AfterOutlier(length, context.Now, IsLeftOut);
@@ -133,9 +129,7 @@ internal sealed class DiskTable(MachineContext context)
     /// <summary>Records a ping that the peer's state machine sent, as opposed to its driver during a sync.</summary>
     public void OnReport(int rank, DiskReport? report)
     {
-        var peer = PeerAt(rank);
-        peer.Report = report;
-        peer.IsOlderRelease = report is null;
+        PeerAt(rank).Report = report;
         ReviewOutlier();
     }
 
@@ -146,7 +140,7 @@ internal sealed class DiskTable(MachineContext context)
         peer.Stall = age >= peer.Stall.Recent(age, context.Now) / OutlierRatio ? new Stall(age, context.Now) : peer.Stall;
         peer.LongStallAt = age >= NoticeableStall ? context.Now : peer.LongStallAt;
         ReviewOutlier();
-        if (peer.Report is not { } report || age < report.SyncLimit || !IsOutlier(rank, age) || HasOlderPeer)
+        if (peer.Report is not { } report || age < report.SyncLimit || !IsOutlier(rank, age))
         {
             return false;
         }
@@ -206,8 +200,6 @@ internal sealed class DiskTable(MachineContext context)
     private sealed class Peer
     {
         public DiskReport? Report { get; set; }
-
-        public bool IsOlderRelease { get; set; }
 
         public Stall Stall { get; set; }
 

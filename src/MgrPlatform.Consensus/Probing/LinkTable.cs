@@ -4,7 +4,7 @@ namespace MgrPlatform.Consensus.Probing;
 
 /// <summary>
 /// Which links work in both directions. <see cref="PeerTracker"/> knows whom this member hears, and each peer reports whom it hears.
-/// A peer without a report, such as one of an older release, is assumed to hear all peers. Only progress depends on this, never safety.
+/// A peer that has sent no report yet is assumed to hear all peers. Only progress depends on this, never safety.
 /// </summary>
 internal sealed class LinkTable(MachineContext context)
 {

@@ -83,7 +83,7 @@ internal static class TermServices
             s.Get<MonitorConnector>().Place, s.Get<MonitorClient>(), s.Get<RunningOptions>(), s.Get<ClusterState>()))
         .AddScoped(static s => new TermServer(
             s.Get<ManagerOptions>(), s.Get<DaemonStateIndex>(), s.Get<TermStatistics>(), s.Get<ManagerBackend>(), s.Get<TermListener>(),
-            s.Get<TermFence>(), server => CreateCommands(s, server), s.Get<ILoggerFactory>()))
+            server => CreateCommands(s, server), s.Get<ILoggerFactory>()))
         .AddScoped(static s => new CommandLearner(
             s.Get<MonitorClient>(), s.Get<ModuleHost>(), s.Get<DescriptionCache>(), s.Get<TimeProvider>(), s.Logger(), s.Stopping()));
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Client;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Backend;
@@ -12,12 +13,15 @@ namespace MgrPlatform.Manager.Role;
 /// <param name="Monitors">From keys in <c>mon metadata</c> that Ceph's monitors do not have.</param>
 internal sealed record ClusterFacts(string Version, string Release, MonitorKind Monitors)
 {
+    public const string OutdatedMonitors = "a monitor runs a release of mgrp that is too old for this manager: it has no mgrp_fencing in "
+        + "'ceph mon metadata'. Upgrade the monitors first";
+
     /// <summary>Used when the monitors provide no metadata.</summary>
     public static readonly ClusterFacts Unknown = new(
         "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)", "pacific", MonitorKind.Ceph);
 
     /// <summary>The monitors take a changed command table at any time.</summary>
-    public bool TakesTables => Monitors >= MonitorKind.Mgrp;
+    public bool TakesTables => Monitors == MonitorKind.Mgrp;
 
     /// <summary>A warning for the operator about an unknown release; null for a known one.</summary>
     public string? Caution => NumberOf(Version) is < ReleaseTraits.Oldest or > ReleaseTraits.Newest
@@ -48,6 +52,15 @@ internal sealed record ClusterFacts(string Version, string Release, MonitorKind 
             ? this with { Version = build.Text, Release = build.ReleaseName }
             : this;
 
+    /// <exception cref="ClientException">A monitor is too old to fence a replaced manager.</exception>
+    public void RequireSupportedMonitors()
+    {
+        if (Monitors == MonitorKind.Outdated)
+        {
+            throw new ClientException(Errno.NotSupported, OutdatedMonitors);
+        }
+    }
+
     /// <summary>What <c>mgr metadata</c> shows for this manager.</summary>
     public ImmutableSortedDictionary<string, string> Describe(string productVersion, string addresses)
     {
@@ -65,12 +78,12 @@ internal sealed record ClusterFacts(string Version, string Release, MonitorKind 
     {
         if (metadata.ContainsKey("mgrp_fencing"))
         {
-            return MonitorKind.MgrpWithFencing;
+            return MonitorKind.Mgrp;
         }
 
         if (metadata.ContainsKey("mgrp_command_table"))
         {
-            return MonitorKind.Mgrp;
+            return MonitorKind.Outdated;
         }
 
         return MonitorKind.Ceph;

@@ -1,13 +1,13 @@
 namespace MgrPlatform.Manager.Role;
 
-/// <summary>What every monitor of the cluster supports. Each kind includes the one before it.</summary>
+/// <summary>The kind of a cluster's monitors. If they differ, the first kind in this list applies.</summary>
 internal enum MonitorKind
 {
+    /// <summary>An mgrp monitor without fencing, with which a manager refuses to work.</summary>
+    Outdated,
+
     Ceph,
 
-    /// <summary>Takes a command table from any beacon, and executes a resent command only once.</summary>
+    /// <summary>Takes a command table from any beacon, executes a resent command only once, and refuses changes of an ended term.</summary>
     Mgrp,
-
-    /// <summary>Refuses a change from a term that has ended.</summary>
-    MgrpWithFencing,
 }

@@ -35,8 +35,6 @@ internal sealed class TermFence
         _queue = new ConfirmationQueue(ConfirmAsync, time);
     }
 
-    public MonitorKind Monitors => _monitorKind();
-
     /// <summary>Completes after a round trip to the monitors, which by then have sent what the previous term stored.</summary>
     /// <param name="activation">The map that made this manager active.</param>
     public async Task BeginAsync(MgrMap activation, CancellationToken cancellationToken)
@@ -91,9 +89,12 @@ internal sealed class TermFence
         }
 
         MonitorKind? receiver = target is { Type: "mon", Id.Length: 0 } ? _monitorKind() : null;
-        return receiver == MonitorKind.MgrpWithFencing
-            ? send(ManagerTerm.Of(activation).AddTo(text), cancellationToken)
-            : SendConfirmedAsync(async token => await send(text, token), receiver == MonitorKind.Ceph, timeout, cancellationToken);
+        return receiver switch
+        {
+            MonitorKind.Mgrp => send(ManagerTerm.Of(activation).AddTo(text), cancellationToken),
+            MonitorKind.Outdated => Task.FromResult(CommandResult.Failure(Errno.NotSupported, ClusterFacts.OutdatedMonitors)),
+            _ => SendConfirmedAsync(async token => await send(text, token), receiver == MonitorKind.Ceph, timeout, cancellationToken),
+        };
     }
 
     /// <summary>Sends messages that get no reply, such as orders to OSDs, after a confirmation of the role.</summary>

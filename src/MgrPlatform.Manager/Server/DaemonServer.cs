@@ -40,9 +40,6 @@ public sealed partial class DaemonServer(
 
     public ServerCounters Counters { get; } = new();
 
-    /// <summary>Whether all monitors are mgrp's at present.</summary>
-    internal Func<bool> HasMgrpMonitors { get; init; } = static () => false;
-
     /// <summary>The connection on which a daemon reports, or null if it has no open session.</summary>
     public PeerConnection? FindConnection(DaemonKey daemon) =>
         _connections.GetValueOrDefault(daemon) is { Tag: ServerPeer { Session.Key: not null } } connection ? connection : null;
@@ -408,9 +405,9 @@ public sealed partial class DaemonServer(
         }
     }
 
-    private CommandRequest Request(JsonObject command, ServerPeer peer, Message message, ulong transaction, out string prefix)
+    private static CommandRequest Request(JsonObject command, ServerPeer peer, Message message, ulong transaction, out string prefix)
     {
-        var caller = PeerAccess.CallerOf(peer, (message as MMgrCommand)?.Caller, HasMgrpMonitors());
+        var caller = PeerAccess.CallerOf(peer, (message as MMgrCommand)?.Caller);
         var request = new CommandRequest(command, message.Data, caller)
         {
             HasClientGone = () => peer.IsClosed,

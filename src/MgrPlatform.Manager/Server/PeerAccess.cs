@@ -9,8 +9,7 @@ namespace MgrPlatform.Manager.Server;
 internal static class PeerAccess
 {
     /// <param name="relayed">The client that the message names. It counts only if the peer is a monitor.</param>
-    /// <param name="hasMgrpMonitors">Whether all monitors are mgrp's.</param>
-    public static CommandCaller CallerOf(ServerPeer peer, RelayedCaller? relayed, bool hasMgrpMonitors)
+    public static CommandCaller CallerOf(ServerPeer peer, RelayedCaller? relayed)
     {
         return new CommandCaller(peer.Identity.Name.ToString(), IsAllowed);
 
@@ -22,14 +21,8 @@ internal static class PeerAccess
                 return peer.Caps.Allows(Claim(asked, peer.SourceIp));
             }
 
-            if (relayed is not null)
-            {
-                return ManagerCaps.Parse(relayed.Caps).Allows(Claim(asked, relayed.Socket.EndPoint?.Address));
-            }
-
-            // ceph-mon never names the client, so the check fails, as in ceph-mgr. A monitor of mgrp 0.7.0 or earlier is trusted until
-            // it is upgraded, because a rolling upgrade must not interrupt an administrator's commands.
-            return hasMgrpMonitors;
+            // ceph-mon never names the client, so the check fails, as in ceph-mgr.
+            return relayed is not null && ManagerCaps.Parse(relayed.Caps).Allows(Claim(asked, relayed.Socket.EndPoint?.Address));
         }
     }
 

@@ -47,7 +47,6 @@ internal sealed partial class TermServer : IDaemonServerOwner, IAsyncDisposable
         TermStatistics statistics,
         ManagerBackend backend,
         TermListener listener,
-        TermFence fence,
         Func<DaemonServer, TermCommands> createCommands,
         ILoggerFactory loggers)
     {
@@ -56,10 +55,7 @@ internal sealed partial class TermServer : IDaemonServerOwner, IAsyncDisposable
         _backend = backend;
         _listener = listener;
         _logger = loggers.CreateLogger<ActiveTerm>();
-        _server = new DaemonServer(daemons, new DaemonServerOptions(), this, options.Time, loggers.CreateLogger<DaemonServer>())
-        {
-            HasMgrpMonitors = () => fence.Monitors >= MonitorKind.Mgrp,
-        };
+        _server = new DaemonServer(daemons, new DaemonServerOptions(), this, options.Time, loggers.CreateLogger<DaemonServer>());
         Commands = createCommands(_server);
 
         // Each term has a new nonce, because the monitors blocklist the address of a manager that was replaced.

@@ -32,7 +32,7 @@ internal static class MonitorVersion
     /// </summary>
     public static IReadOnlyDictionary<string, string> Update(IReadOnlyDictionary<string, string> metadata, Release cluster)
     {
-        // Monitors before mgrp 0.3 have no such key, and report 16.2.15 in any cluster.
+        // The stored metadata of a monitor that has not joined since an import is that of its ceph-mon.
         if (!metadata.TryGetValue(MonitorMetadata.ProductVersion, out var product) || ReleaseOf(metadata) >= cluster)
         {
             return metadata;

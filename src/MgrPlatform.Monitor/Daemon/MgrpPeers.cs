@@ -14,10 +14,7 @@ namespace MgrPlatform.Monitor.Daemon;
 /// </summary>
 internal sealed class MgrpPeers
 {
-    /// <summary>
-    /// The required-features value in mgrp probes ("MgrPlatf"). Ceph's monitors and those of the first mgrp release send zero and ignore
-    /// the field.
-    /// </summary>
+    /// <summary>The required-features value in mgrp probes ("MgrPlatf"). Ceph's monitors send zero and ignore the field.</summary>
     public const Features Mark = (Features)0x4d6772506c617466;
 
     // A peer with the monitors' key may connect from any address.
@@ -31,7 +28,7 @@ internal sealed class MgrpPeers
         var isKnown = _isMgrp.TryGetValue(address, out var wasMgrp);
         var isMgrp = message switch
         {
-            MMonProbe probe => Identify(probe),
+            MMonProbe probe => probe.RequiredFeatures == Mark,
             _ when isKnown => null,
             _ => Identify(message),
         };
@@ -52,23 +49,6 @@ internal sealed class MgrpPeers
     public static bool HasCluster(Message message) =>
         message is MMonProbe { Quorum.Count: > 0 } or MMonProbe { PaxosLast: > 0 } or MMonProbe { HasEverJoined: true }
             or MMonProbe { Operation: MonProbeOperation.MissingFeatures };
-
-    /// <summary>
-    /// Returns true for an mgrp monitor and false for a ceph-mon. Returns null for a request from a new monitor with an empty
-    /// store, which could be either.
-    /// </summary>
-    private static bool? Identify(MMonProbe probe) => probe switch
-    {
-        { RequiredFeatures: Mark } => true,
-
-        // The remaining checks detect the first mgrp release. It always reports Pacific, sends a monmap in Tentacle's format, and
-        // includes its Paxos versions even in a probe request.
-        { Release: not Release.Pacific } => false,
-        { MonMap: { } map } => HasMgrpFormat(map),
-        { PaxosLast: > 0 } => true,
-        { HasEverJoined: true } => false,
-        _ => null,
-    };
 
     private static bool? Identify(Message message) => message switch
     {

@@ -114,7 +114,7 @@ public sealed class MonitorCore
                 OnMonitorMessage(message.Address, message.Message);
                 break;
             case MonitorInput.MonitorLost lost:
-                _quorum.Step(new QuorumInput.ConnectionReset(lost.Address));
+                _quorum.OnConnectionLost(lost.Address);
                 break;
             case MonitorInput.ManagerMessage message:
                 _managers.OnMessage(message.Connection, message.Message, message.TransactionId);

@@ -14,6 +14,7 @@ internal sealed partial class QuorumDriver
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
 
     private readonly MgrpPeers _mgrpPeers = new();
+    private readonly OutdatedPeers _outdatedPeers = new();
     private long _foreignMessages;
     private TimeSpan _nextWarningAt;
 
@@ -40,6 +41,12 @@ internal sealed partial class QuorumDriver
             return;
         }
 
+        if (message is MMonElection election && !_outdatedPeers.Accepts(address, election, isMember: RankOf(address) >= 0))
+        {
+            WarnOfOutdatedPeer(address, election);
+            return;
+        }
+
         try
         {
             if (WireMapping.FromWire(message) is { } known)
@@ -53,6 +60,22 @@ internal sealed partial class QuorumDriver
             _monitor.Effects.Add(
                 new MonitorEffect.Report(LogLevel.Warning, $"cannot decode {message.Kind.Type} from {address}: {error.Message}"));
         }
+    }
+
+    public void OnConnectionLost(string address)
+    {
+        _outdatedPeers.Forget(address);
+        Step(new QuorumInput.ConnectionReset(address));
+    }
+
+    private void WarnOfOutdatedPeer(string address, MMonElection message)
+    {
+        var name = _machine.Map.Members.FirstOrDefault(member => member.Address == address)?.Name;
+        var who = name is null ? address : $"mon.{name} at {address}";
+        var release = OutdatedPeers.VersionOf(message) is { } version ? $"mgrp {version}" : "an early release of mgrp";
+        WarnRateLimited(
+            $"{who} runs {release}, which is too old to share a quorum with this monitor. Upgrade all monitors to "
+            + $"{OutdatedPeers.OldestSupported} first, or stop all monitors and start them with mgrp {MonitorVersion.Product}");
     }
 
     /// <summary>
@@ -76,7 +99,9 @@ internal sealed partial class QuorumDriver
         }
         else
         {
-            WarnRateLimited($"{who} is one of Ceph's own monitors (ceph-mon) and is ignored: it cannot join mgrp monitors. Stop it");
+            WarnRateLimited(
+                $"{who} is one of Ceph's own monitors (ceph-mon) and is ignored: it cannot join mgrp monitors. Stop it. The first "
+                + $"release of mgrp looks the same; in that case, upgrade all monitors to {OutdatedPeers.OldestSupported} first");
         }
     }
 

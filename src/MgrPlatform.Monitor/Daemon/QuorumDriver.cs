@@ -193,6 +193,7 @@ internal sealed partial class QuorumDriver
         _inputs.Count > 0 && _inputs.OfType<QuorumInput.MapChanged>().Any(changed => changed.Map.Epoch > _machine.Map.Epoch);
 
     private bool MaySend(QuorumEffect.Send send) => _mgrpPeers.MaySend(send.Address, send.Message)
+        && _outdatedPeers.MaySend(send.Address, send.Message)
         && (!_monitor.IsWithdrawn || send.Message is ElectionMessage { Operation: ElectionOperation.StepDown });
 
     private void OnRoleChanged(QuorumEffect.RoleChanged changed)
@@ -287,7 +288,7 @@ internal sealed partial class QuorumDriver
         }
 
         monmap.SetMetadata(new SortedDictionary<int, IReadOnlyDictionary<string, string>>(metadata));
-        QuorumFormat.Raise(monmap, _members);
+        QuorumFormat.Raise(monmap);
         monmap.RaiseMinimumRelease([.. _members.Values.Select(static member => member.Metadata)]);
         _monitor.Log(
             Wire.Messages.Mon.LogLevel.Information,

@@ -87,11 +87,6 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
             }
 
             Audit(operation, write.Command.Declaration, $"cmd={Text(message)}: dispatch");
-            if (write.Command.Declaration.Traits.HasFlag(CommandTraits.Format2))
-            {
-                QuorumFormat.Require(monitor, $"'{write.Command.Prefix}'");
-            }
-
             return write.Command.WriteHandler!(write.Call);
         }
         catch (CommandException error)

@@ -35,7 +35,7 @@ public sealed class TermFenceTests
     [Fact]
     public void A_change_names_its_term_for_monitors_that_check_it_and_a_read_does_not()
     {
-        _kind = MonitorKind.MgrpWithFencing;
+        _kind = MonitorKind.Mgrp;
 
         Send("osd set", "noout");
         Send("config-key get", "a");
@@ -44,6 +44,17 @@ public sealed class TermFenceTests
             ["""{"prefix":"osd set","key":"noout","mgrp_term":"42.100000000007"}""", """{"prefix":"config-key get","key":"a"}"""],
             _sent.Select(static sent => sent.Text));
         Assert.Empty(_confirmations);
+    }
+
+    [Fact]
+    public void No_change_is_sent_to_mgrp_monitors_without_fencing()
+    {
+        _kind = MonitorKind.Outdated;
+
+        Send("osd set", "noout");
+
+        Assert.Empty(_sent);
+        Assert.Equal([-Errno.NotSupported], _results);
     }
 
     [Theory]
@@ -111,7 +122,7 @@ public sealed class TermFenceTests
     [Fact]
     public void A_change_for_one_daemon_is_confirmed_with_any_monitors_and_is_withdrawn_when_the_term_ends()
     {
-        _kind = MonitorKind.MgrpWithFencing;
+        _kind = MonitorKind.Mgrp;
         Send("compact", "", daemon: "a");
         Assert.Empty(_sent);
         Confirm(Active);
@@ -127,7 +138,7 @@ public sealed class TermFenceTests
     [InlineData(false)]
     public void A_request_to_an_OSD_is_sent_only_after_the_monitors_have_confirmed_the_term(bool isActive)
     {
-        _kind = MonitorKind.MgrpWithFencing;
+        _kind = MonitorKind.Mgrp;
         var isSent = false;
         _thread.Start(async () =>
             _results.Add((await _fence.SendOrdersAsync(() => isSent = true, TimeSpan.FromHours(1), CancellationToken.None)).Code));

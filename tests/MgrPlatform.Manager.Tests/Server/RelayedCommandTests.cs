@@ -11,20 +11,18 @@ public sealed class RelayedCommandTests
     private static readonly EntityAddress Client = new(EntityAddressType.Any, 0, IPEndPoint.Parse("192.0.2.1:0"));
 
     [Theory]
-    [InlineData(EntityType.Monitor, "allow *", true, true)]
-    [InlineData(EntityType.Monitor, "profile rbd pool=own", true, true)]
-    [InlineData(EntityType.Monitor, "profile rbd pool=other", true, false)]
-    [InlineData(EntityType.Monitor, "allow * network 192.0.2.0/24", true, true)]
-    [InlineData(EntityType.Monitor, "allow * network 127.0.0.0/8", true, false)]
-    [InlineData(EntityType.Monitor, "", true, false)]
-    [InlineData(EntityType.Monitor, null, false, false)] // ceph-mon
-    [InlineData(EntityType.Monitor, null, true, true)] // A monitor of mgrp 0.7.0
-    [InlineData(EntityType.Client, "allow *", true, false)]
-    public async Task A_module_checks_the_client_that_a_monitor_names(EntityType sender, string? caps, bool hasMgrpMonitors, bool allowed)
+    [InlineData(EntityType.Monitor, "allow *", true)]
+    [InlineData(EntityType.Monitor, "profile rbd pool=own", true)]
+    [InlineData(EntityType.Monitor, "profile rbd pool=other", false)]
+    [InlineData(EntityType.Monitor, "allow * network 192.0.2.0/24", true)]
+    [InlineData(EntityType.Monitor, "allow * network 127.0.0.0/8", false)]
+    [InlineData(EntityType.Monitor, "", false)]
+    [InlineData(EntityType.Monitor, null, false)] // ceph-mon
+    [InlineData(EntityType.Client, "allow *", false)]
+    public async Task A_module_checks_the_client_that_a_monitor_names(EntityType sender, string? caps, bool allowed)
     {
         await using var scene = await ServerScene.StartAsync();
         var asked = new CommandPermission("rbd_support", "", new Dictionary<string, string> { ["pool"] = "own" }, "w");
-        scene.HasMgrpMonitors = hasMgrpMonitors;
         scene.Reply = (request, _) => Task.FromResult(CommandResult.FromStatus($"{request.Caller.IsAllowed(asked)}"));
         var peer = scene.Connect(sender, "a:").Open();
 

@@ -32,14 +32,9 @@ internal sealed class ServerScene : IDaemonServerOwner, IAsyncDisposable
     {
         _transport = transport ?? Network;
         Index = new DaemonStateIndex(Services);
-        Server = new DaemonServer(Index, options, this, TimeProvider.System, new ListLogger<DaemonServer>(Log))
-        {
-            HasMgrpMonitors = () => HasMgrpMonitors,
-        };
+        Server = new DaemonServer(Index, options, this, TimeProvider.System, new ListLogger<DaemonServer>(Log));
         _endpoint = Endpoint(EntityType.Manager, nonce: 1, _transport, new ListLogger<MessengerEndpoint>(Log));
     }
-
-    public bool HasMgrpMonitors { get; set; }
 
     public MemoryTransport Network { get; } = new();
 

@@ -31,7 +31,7 @@ internal sealed class SimulatedTerm : ICommandSender
     public SimulatedTerm(TermSimulation world, SimulatedManager manager)
     {
         (_world, _manager) = (world, manager);
-        _fence = new TermFence(_ => manager.ReadMapAsync(), static () => MonitorKind.MgrpWithFencing, world.Time);
+        _fence = new TermFence(_ => manager.ReadMapAsync(), static () => MonitorKind.Mgrp, world.Time);
         _keys = new MonitorKeyStore(this, manager.Name, _ => world.History.CheckCache(Store, _newestSeen), world.Time);
         manager.Client.Post(new MonitorClientInput.SubscriptionWanted(Subscription, 0, Once: false));
     }

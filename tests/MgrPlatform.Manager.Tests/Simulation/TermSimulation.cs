@@ -154,7 +154,7 @@ internal sealed class TermSimulation
         _links.FindAll(link => names.Contains(link.Session.Monitor)).ForEach(static link => link.Session.IsOpen = false);
         names.ForEach(Cluster.Kill);
         Pass(downtime);
-        names.ForEach(Cluster.Restart);
+        names.ForEach(name => Cluster.Restart(name));
     }
 
     private void OnMonitorStep(TestMonitor monitor, IReadOnlyList<MonitorEffect> effects)

@@ -20,7 +20,7 @@ public sealed class FencedCommandsTests
     public async Task A_change_of_an_ended_term_reaches_no_client(string type, string id, string prefix)
     {
         var active = new MgrMap { Epoch = 5, ActiveGid = 42 };
-        var fence = new TermFence(_ => Task.FromResult(active), static () => MonitorKind.MgrpWithFencing, TimeProvider.System);
+        var fence = new TermFence(_ => Task.FromResult(active), static () => MonitorKind.Mgrp, TimeProvider.System);
         await fence.BeginAsync(active, Token);
         fence.End();
 

@@ -1,6 +1,5 @@
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Tests.Harness;
-using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Quorum;
@@ -99,97 +98,6 @@ public sealed class MgrpPeersTests
         cluster.Pass(TimeSpan.FromSeconds(3));
         Assert.Equal(epoch, cluster.Leader.Context.ElectionEpoch);
     }
-
-    /// <summary>Monitors of the first mgrp release have no mark.</summary>
-    [Theory]
-    [InlineData("a")]
-    [InlineData("b")]
-    [InlineData("a,b")]
-    [InlineData("b,c")]
-    public void Monitors_of_the_first_and_current_releases_form_a_quorum_and_accept_a_wiped_member(string first)
-    {
-        var cluster = new TestCluster(3);
-        var unmarked = first.Split(',').Select(name => cluster.Monitors[name].Address).ToHashSet();
-        foreach (var monitor in cluster.Monitors.Values)
-        {
-            Deliver(cluster, unmarked, monitor, new MonitorInput.Started([]));
-        }
-
-        Until(3);
-        cluster.Monitors["b"].IsRunning = false;
-        foreach (var other in new[] { "a", "c" })
-        {
-            Deliver(cluster, unmarked, cluster.Monitors[other], new MonitorInput.MonitorLost(cluster.Monitors["b"].Address));
-        }
-
-        Until(2);
-        var fresh = cluster.Add("b", cluster.Monitors["a"].Context.MonMap with { Epoch = 0 }, TestCluster.Address(1));
-        Deliver(cluster, unmarked, fresh, new MonitorInput.Started([]));
-        Until(3);
-
-        void Until(int members)
-        {
-            for (var i = 0; i < 3000; i++)
-            {
-                var running = cluster.Monitors.Values.Where(static monitor => monitor.IsRunning).ToList();
-                if (running.TrueForAll(monitor => monitor.Context.IsReadable && monitor.Context.Quorum.Count == members))
-                {
-                    return;
-                }
-
-                cluster.Sleep(TimeSpan.FromMilliseconds(10));
-                foreach (var monitor in running)
-                {
-                    while (monitor.Timers.Take(cluster.Elapsed) is { } due)
-                    {
-                        Deliver(cluster, unmarked, monitor, due);
-                    }
-                }
-            }
-
-            Assert.Fail($"no quorum of {members}");
-        }
-    }
-
-    /// <summary>One input and all that follows from it at once.</summary>
-    private static void Deliver(TestCluster cluster, HashSet<string> unmarked, TestMonitor to, MonitorInput input)
-    {
-        Queue<(TestMonitor To, MonitorInput Input)> queue = new([(to, input)]);
-        while (queue.TryDequeue(out var next))
-        {
-            if (!next.To.IsRunning)
-            {
-                continue;
-            }
-
-            foreach (var effect in next.To.Step(next.Input, cluster.Wall, cluster.Elapsed))
-            {
-                switch (effect)
-                {
-                    case MonitorEffect.SendToMonitor send
-                        when cluster.Monitors.Values.FirstOrDefault(monitor => monitor.Address == send.Address) is { } target:
-                        var message = send.Message is MMonProbe probe && unmarked.Contains(next.To.Address)
-                            ? probe with { RequiredFeatures = 0 }
-                            : send.Message;
-                        queue.Enqueue((target, new MonitorInput.MonitorMessage(next.To.Address, Copy(message))));
-                        break;
-                    case MonitorEffect.Sync sync:
-                        queue.Enqueue((next.To, new MonitorInput.Stored(sync.Number)));
-                        break;
-                    case MonitorEffect.Exit exit:
-                        Assert.Fail(exit.Reason);
-                        break;
-                    default:
-                        next.To.Keep(effect);
-                        break;
-                }
-            }
-        }
-    }
-
-    private static Message Copy(Message message) => MessageCodec.Decode(
-        message.Kind.Type, message.Kind.Version, message.Kind.OldestReader, MessageCodec.EncodeFront(message, Features.Default), default,
-        message.EncodeData(Features.Default));
 
     /// <summary>A monitor that nobody answers.</summary>
     private static List<MonitorEffect> Run(TestCluster cluster, string name, TimeSpan time)

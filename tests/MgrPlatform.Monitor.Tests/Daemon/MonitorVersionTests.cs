@@ -50,7 +50,7 @@ public sealed class MonitorVersionTests
     }
 
     [Fact]
-    public void Stored_metadata_shows_the_current_release_unless_its_monitor_does_not_support_it()
+    public void Stored_metadata_shows_the_current_release_unless_it_is_that_of_a_ceph_mon()
     {
         var current = MonitorMetadata.OfThisHost(EntityAddressVector.Empty, []);
         var old = current.Where(static pair => pair.Key != MonitorMetadata.ProductVersion).ToDictionary();

@@ -108,7 +108,7 @@ public sealed class OperatorToolTests
     }
 
     [Fact]
-    public void A_new_quorum_format_is_enabled_only_after_the_last_member_joins()
+    public void The_first_quorum_on_stores_of_format_1_raises_the_format()
     {
         var cluster = new TestCluster(0);
         string[] names = ["a", "b", "c"];
@@ -116,12 +116,10 @@ public sealed class OperatorToolTests
             MonitorMkfs.NewMap(TestCluster.Fsid, KeyType.Aes256k, cluster.Wall) with { PersistentFeatures = MonFeatures.AllOfPacific },
             (before, one) => MonitorMkfs.Add(before, one.Item, TestCluster.Address(one.Index), cluster.Wall));
         Array.ForEach(names[..2], Join);
-        cluster.Until(() => cluster.Monitors["a"].Context.Quorum.Count == 2);
-        cluster.Connect("a").Type("osd crush weight-set create-compat", Errno.PermissionDenied);
+        cluster.Until(() => cluster.Monitors["b"].Context is { IsReadable: true } context && QuorumFormat.Of(context.MonMap) == 2);
 
         Join("c");
-        cluster.Until(() => cluster.Monitors.Values.All(static monitor => QuorumFormat.Of(monitor.Context.MonMap) == 2));
-        cluster.Connect("a").Type("osd crush weight-set create-compat");
+        cluster.Until(() => cluster.Monitors["c"].Context is { IsReadable: true } context && QuorumFormat.Of(context.MonMap) == 2);
 
         void Join(string name)
         {

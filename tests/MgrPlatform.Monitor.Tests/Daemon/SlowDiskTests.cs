@@ -174,7 +174,7 @@ public sealed class SlowDiskTests
     }
 
     [Fact]
-    public void Stalls_and_lease_lengths_travel_in_fields_that_older_releases_ignore()
+    public void Stalls_and_lease_lengths_keep_their_encoding()
     {
         var length = TimeSpan.FromSeconds(3);
         var ping = WireMapping.StalledPing(length);

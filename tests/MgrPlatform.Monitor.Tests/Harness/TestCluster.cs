@@ -131,10 +131,11 @@ internal sealed class TestCluster
     }
 
     /// <summary>A new process on the same store.</summary>
-    public void Restart(string name)
+    /// <param name="version">The mgrp version that it reports; by default this build's.</param>
+    public void Restart(string name, string? version = null)
     {
         var old = _monitors[name];
-        _monitors[name] = new TestMonitor(name, old.Addresses, old.Store, Options, Random);
+        _monitors[name] = new TestMonitor(name, old.Addresses, old.Store, Options, Random, version);
         Give(name, new MonitorInput.Started([]));
         Settle();
     }

@@ -14,7 +14,8 @@ internal sealed class TestMonitor
 {
     private readonly MonitorCore _core;
 
-    public TestMonitor(string name, EntityAddressVector addresses, IMonitorStore store, MonitorOptions options, FillRandom random)
+    public TestMonitor(
+        string name, EntityAddressVector addresses, IMonitorStore store, MonitorOptions options, FillRandom random, string? version = null)
     {
         Name = name;
         Addresses = addresses;
@@ -25,6 +26,7 @@ internal sealed class TestMonitor
             ["ceph_version"] = "ceph version 16.2.15",
             ["devices"] = $"sd{name}",
             ["hostname"] = "vm",
+            [MonitorMetadata.ProductVersion] = version ?? MonitorVersion.Product,
         };
         _core = new MonitorCore(
             new MonitorIdentity(TestCluster.Fsid, name, addresses, metadata),

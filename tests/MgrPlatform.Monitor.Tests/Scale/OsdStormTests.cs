@@ -104,25 +104,6 @@ public sealed class OsdStormTests
     }
 
     [Fact]
-    public void A_peon_of_an_older_release_gets_the_maps_inside_the_reply()
-    {
-        var osds = new ManyOsds(4).BootAll();
-        List<MRoute> routes = [];
-        osds.Cluster.OnStep = (_, effects) =>
-            routes.AddRange(effects.OfType<MonitorEffect.SendToMonitor>().Select(static send => send.Message).OfType<MRoute>());
-        var alive = EnclosedMessage.Of(new MOSDAlive(osds.Map.Epoch, osds.Map.Epoch), 0, new(EntityType.Osd, 1), Features.Default);
-        var address = ManyOsds.AddressOf(1);
-        var name = new EntityName(EntityType.Osd, "1");
-        var forward = new MForward(7, EntityType.Osd, address, address.Legacy, "allow *", alive, Features.Default, name);
-
-        osds.Cluster.Give("a", new MonitorInput.MonitorMessage(osds.Cluster.Monitors["b"].Address, forward));
-        osds.Rest();
-
-        var maps = Assert.IsType<MOSDMap>(Assert.Single(routes).Reply?.Open());
-        Assert.Equal([osds.Map.Epoch], maps.Incrementals.Keys);
-    }
-
-    [Fact]
     public void An_epoch_keeps_the_CRUSH_map_that_every_monitor_has_and_equals_the_stored_map()
     {
         var osds = new ManyOsds(40);

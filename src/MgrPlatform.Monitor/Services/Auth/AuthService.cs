@@ -71,12 +71,10 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
     /// </summary>
     internal CephxKey PrepareMonitorKey(CephxKey key, CephxKey old)
     {
-        var metadata = Monitor.Service<MonmapService>().Metadata;
-        var following = Monitor.Quorum.Count(rank => metadata.GetValueOrDefault(rank)?.ContainsKey(MonitorMetadata.ProductVersion) == true);
         Refuse.If(
-            following < Monitor.MonMap.Ranks.Count,
+            Monitor.Quorum.Count < Monitor.MonMap.Ranks.Count,
             Errno.Busy,
-            "the mon. key can be rotated only while all monitors run mgrp 0.3 or later and are in the quorum; see 'ceph mon stat'");
+            "the mon. key can be rotated only while all monitors are in the quorum; see 'ceph mon stat'");
         return key.Created > old.Created ? key : key with { Created = old.Created with { Seconds = old.Created.Seconds + 1 } };
     }
 

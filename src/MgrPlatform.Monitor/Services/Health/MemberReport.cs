@@ -9,7 +9,6 @@ namespace MgrPlatform.Monitor.Services.Health;
 /// <summary>A monitor's report of its own health to the leader. It is sent as an internal command that is hidden from clients.</summary>
 internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow, long SlowSyncMilliseconds, bool HasOldClients = false)
 {
-    /// <summary>The name is kept for mgrp 0.1.0 monitors, which send and read only the disk space.</summary>
     private const string Prefix = "mon space";
 
     public MMonCommand ToCommand(MonitorContext monitor) => new(0, monitor.Fsid, [

@@ -63,13 +63,10 @@ internal sealed partial class VersionCheck(MonitorContext monitor)
         }
     }
 
-    /// <summary>
-    /// Monitors are compared by their mgrp version. Before mgrp 0.3, it appears only as the second version number in their Ceph
-    /// version string.
-    /// </summary>
+    /// <summary>Monitors are compared by their mgrp version.</summary>
     private static Version? VersionOf(string kind, string ceph, string? mgrp)
     {
-        var number = kind == "mon" ? mgrp ?? Number().Match(ceph).NextMatch().Value : Number().Match(ceph).Value;
+        var number = kind == "mon" ? mgrp : Number().Match(ceph).Value;
         return Version.TryParse(number, out var version) ? version : null;
     }
 

@@ -91,7 +91,7 @@ internal sealed class MapDistributor(OsdMapService service)
         {
             SendMaps(operation, next);
         }
-        else if (operation.Route is { SendsOwnMaps: true } route)
+        else if (operation.Route is { } route)
         {
             Monitor.ReplyWithOwnMaps(operation, route, (uint)next);
         }

@@ -37,7 +37,6 @@ internal static class OsdReleases
         Refuse.If(release < pending.OsdRelease, Errno.PermissionDenied, "require_osd_release cannot be lowered once it has been set");
         if (release > pending.OsdRelease)
         {
-            QuorumFormat.Require(writer.Context, $"require_osd_release {name}");
             if (!call.Arguments.Flag("yes_i_really_mean_it"))
             {
                 var up = Up(pending).ToList();

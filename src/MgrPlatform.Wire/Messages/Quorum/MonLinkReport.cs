@@ -4,14 +4,14 @@ namespace MgrPlatform.Wire.Messages.Quorum;
 
 /// <summary>
 /// mgrp only: the state of a monitor's links to its peers, by rank. It is sent as the padding of <see cref="MMonPing"/>, whose
-/// content older releases ignore.
+/// content has no meaning in Ceph.
 /// </summary>
 public sealed record MonLinkReport(uint MapEpoch, IReadOnlyList<int> Unheard, IReadOnlyList<int> Unlinked, bool IsInMinority)
 {
     // Ceph's padding consists of zeros.
     private const byte Format = 1;
 
-    /// <summary>Follows the other fields from 0.9.0 on. Older releases do not read that far.</summary>
+    /// <summary>Follows the other fields. Null if the padding ends there.</summary>
     public MonStateReport? State { get; init; }
 
     /// <summary>Returns null for plain padding and for an unknown format.</summary>
