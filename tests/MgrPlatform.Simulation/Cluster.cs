@@ -34,6 +34,7 @@ public sealed class Cluster
         Checker = new InvariantChecker(() => Events.Now);
         Hardware = options.IsSlow ? new SlowHardware(_random.Fork()) : null;
         _quorumOptions = ChooseOptions() with { GrantDelay = PauseOf(seed), GrantInterval = 10 * PauseOf(seed) };
+        Reads = new ReadChecker(this, _quorumOptions.GrantInterval);
         ThinkTime = TimeSpan.FromMilliseconds(_random.Pick([500, 2000, 5000]));
         if (_random.Chance(0.3))
         {
@@ -62,6 +63,8 @@ public sealed class Cluster
     public VirtualNetwork Network { get; }
 
     public InvariantChecker Checker { get; }
+
+    public ReadChecker Reads { get; }
 
     /// <summary>Null unless <see cref="SimulationOptions.IsSlow"/>.</summary>
     public SlowHardware? Hardware { get; }

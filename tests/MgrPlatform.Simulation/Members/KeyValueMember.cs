@@ -257,11 +257,12 @@ public sealed class KeyValueMember : ISimulatedMember
 
     private void ReplyToReads()
     {
-        if (_reads.Count == 0 || !View.IsReadable(_now))
+        if (!View.IsReadable(_now))
         {
             return;
         }
 
+        _setup.Host.ServesReads();
         foreach (var read in _reads)
         {
             var value = _setup.Store.Get(KeyPrefix, read.Key);

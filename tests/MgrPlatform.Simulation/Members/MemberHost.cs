@@ -29,6 +29,9 @@ public abstract class MemberHost
     /// <summary>A write of this version is about to be acknowledged.</summary>
     public abstract void Acknowledged(ulong version);
 
+    /// <summary>The member replies to its waiting reads now, if it has any.</summary>
+    public abstract void ServesReads();
+
     public abstract void RoleChanged();
 
     public abstract void Passed(Failpoint failpoint);

@@ -325,6 +325,8 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
         }
     }
 
+    public override void ServesReads() => cluster.Reads.EndWait(this);
+
     public override void RoleChanged()
     {
         if (Counts() && Member is { View.Role: QuorumRole.Leader or QuorumRole.Peon })
@@ -333,6 +335,7 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
         }
 
         cluster.Checker.RoleChanged(this);
+        cluster.Reads.EndWait(this);
         cluster.Trace(Member is { View: var view }
             ? $"{Name} is {view.Role} epoch {view.Epoch} quorum {string.Join(' ', view.Quorum)} at {view.LastCommitted}"
             : Name);
@@ -342,6 +345,7 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
     public override void Passed(Failpoint failpoint)
     {
         cluster.Checker.Passed(failpoint);
+        cluster.Reads.Passed(this, failpoint);
         if (_killAt == failpoint && IsAlive)
         {
             Disarm();
@@ -401,6 +405,7 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
         cluster.Events.Trace(kind, Index, detail);
         give(member);
         cluster.Checker.After(this);
+        cluster.Reads.After(this);
     }
 
     /// <summary>False when this is where it dies.</summary>

@@ -66,6 +66,7 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
 
         if (Loss > 0 && random.Chance(Loss))
         {
+            cluster.Reads.Lost(to, message);
             return;
         }
 
