@@ -126,6 +126,9 @@ public sealed record QuorumOptions
     /// </summary>
     internal bool EnforcesLongLeases { get; init; } = true;
 
+    /// <summary>Whether a leader pauses for reads after a slow round. Tests clear it to check that the simulation detects that.</summary>
+    internal bool GivesReadTurns { get; init; } = true;
+
     /// <summary>
     /// The largest monmap in which every majority contains every member; see <c>Witness</c>. Tests raise it to check that
     /// the simulation detects the bug.

@@ -1,3 +1,4 @@
+using MgrPlatform.Simulation.Bugs;
 using MgrPlatform.Simulation.LastingFaults;
 
 namespace MgrPlatform.Simulation.Tests;
@@ -5,6 +6,8 @@ namespace MgrPlatform.Simulation.Tests;
 public sealed class ProgressTests
 {
     private static readonly SimulationOptions Options = new();
+    private static readonly StallProfile TakingTurns =
+        new(Size: 3, Victim: 0, StallScope.EveryDisk, StallPrelude.None, TimeSpan.FromSeconds(2), Burst: 1, Gap: TimeSpan.FromSeconds(2));
 
     [Fact]
     public void Three_monitors_commit_while_the_two_lowest_ranks_cannot_reach_each_other()
@@ -66,6 +69,17 @@ public sealed class ProgressTests
     [Fact]
     [Trait("matrix", "full")]
     public void Tolerable_stalls_cost_no_redundancy_for_many_seeds() => Assert.Empty(CheckStalls(Enumerable.Range(1, 300)));
+
+    [Fact]
+    public void Every_member_serves_reads_while_the_disks_take_turns_to_stall() => Assert.Null(StallCheck.Run(TakingTurns, 1, Options));
+
+    [Fact]
+    public void A_leader_that_gives_reads_no_turn_is_caught()
+    {
+        var violation = StallCheck.Run(TakingTurns, 1, Options with { Bug = static () => new NoReadTurn() });
+
+        Assert.Contains("(r)", violation, StringComparison.Ordinal);
+    }
 
     private static IEnumerable<string> CheckStalls(IEnumerable<int> seeds) =>
         seeds.Select(static seed => StallCheck.Run(StallProfile.Draw((ulong)seed), (ulong)seed, Options)).OfType<string>();

@@ -15,11 +15,24 @@ internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
 {
     private readonly Dictionary<int, TimeSpan> _promisedUntil = []; // By peon, on the leader's clock.
     private readonly Dictionary<int, TimeSpan> _lastReplyTime = [];      // When each peon sent its latest reply, on that peon's clock.
+    private readonly Dictionary<int, TimeSpan> _lastRequestTime = []; // When the leader sent the latest request that each peon replied to.
     private IReadOnlyList<int> _peons = [];
     private bool _isLeader;
 
     /// <summary>When this member's lease expires, on its own clock. Zero if it has none.</summary>
     public TimeSpan End { get; private set; }
+
+    /// <summary>On a leader with peons: every peon has replied to a request that was sent at this time or later.</summary>
+    public TimeSpan AnsweredSince => _peons.Min(_lastRequestTime.GetValueOrDefault);
+
+    /// <summary>On a leader with peons: no lease that it grants now ends before this time, on the leader's clock.</summary>
+    public TimeSpan EarliestGrantEnd => AnsweredSince + (End - context.Now);
+
+    /// <summary>
+    /// On the leader: whether waiting for the peons has used up a third of the lease. Otherwise a grant lasts for another third. A peon
+    /// that gets it even later delays the next round by as much, and this is then true.
+    /// </summary>
+    public bool IsRunningOut => _peons.Count > 0 && End - context.Now <= 2 * (context.Now - AnsweredSince);
 
     public bool IsValid(TimeSpan now) => now < End;
 
@@ -38,6 +51,7 @@ internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
     {
         _promisedUntil.Clear();
         _lastReplyTime.Clear();
+        _lastRequestTime.Clear();
         _peons = [];
         _isLeader = false;
         End = TimeSpan.Zero;
@@ -70,6 +84,7 @@ internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
         // The leader makes the same promise itself, because it may be the only member that this quorum shares with the next.
         var until = requestedAt + Durations.Max(promise.Make(length), context.Options.Lease);
         _promisedUntil[peon] = Durations.Max(until, _promisedUntil.GetValueOrDefault(peon));
+        _lastRequestTime[peon] = Durations.Max(requestedAt, _lastRequestTime.GetValueOrDefault(peon));
 
         if (!_lastReplyTime.TryGetValue(peon, out var replyTime) || repliedAt > replyTime)
         {

@@ -8,26 +8,22 @@ namespace MgrPlatform.Consensus.Paxos;
 /// then runs one round at a time, each with all queued proposals, and grants leases between rounds.
 /// A value commits when a majority has accepted it and no peon can still serve stale reads, so every peon that holds a lease must
 /// accept it. During a burst of proposals the leader withholds leases, and a commit waits only for the fastest majority. The other
-/// peons may lag by at most one version.
+/// peons may lag by at most one version. A round that has used up much of the lease is followed by a <see cref="ReadTurn"/>.
 /// </summary>
 internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKeeper lease, LeasePromise promise, ProposalQueue proposals)
 {
+    private readonly LeaseSender _leases = new(context, log, lease);
+    private readonly ReadTurn _readTurn = new(context, lease);
     private readonly HashSet<int> _replied = []; // Members that have replied to the current collect or begin.
-    private readonly HashSet<int> _leaseAcks = [];
     private readonly HashSet<int> _behind = [];  // Members that have not accepted the last committed value.
-    private readonly HashSet<int> _readers = []; // Peons that were granted a lease and have not accepted a value since.
     private readonly Dictionary<int, ulong> _peerLast = [];
-    private readonly Dictionary<int, ulong> _heldPn = []; // By peon, the pn under which it holds the value; its commit can then omit it.
     private readonly List<PendingValue> _uncommitted = [];
     private uint _epoch;
     private IReadOnlyList<int> _quorum = [];
     private IReadOnlyList<int> _peons = [];
     private PendingValue? _previous;
-    private PaxosMessage? _unannounced; // A commit that has not been sent to the peons yet.
-    private bool _grantsFollow;
     private TimeSpan _roundStartedAt;
     private TimeSpan _committed;
-    private TimeSpan _granted;
 
     public PaxosPhase Phase { get; private set; }
 
@@ -43,7 +39,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         _peons = [.. quorum.Where(rank => rank != context.Rank)];
         OldLeaseEnd = oldLeaseEnd;
         _behind.Clear();
-        _readers.Clear();
+        _leases.Start(epoch, _peons);
         lease.Lead(_peons);
         Collect(0);
     }
@@ -52,10 +48,9 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     {
         Phase = PaxosPhase.Inactive;
         _previous = null;
-        _unannounced = null;
         _uncommitted.Clear();
         _replied.Clear();
-        _leaseAcks.Clear();
+        _readTurn.Close();
     }
 
     public void OnMessage(int from, PaxosMessage message)
@@ -103,11 +98,11 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         }
         else if (timer == QuorumTimer.LeaseRenew && Phase == PaxosPhase.Active)
         {
-            RenewLease();
+            _leases.Renew();
         }
         else if (timer == QuorumTimer.LeaseGrant && Phase == PaxosPhase.Active)
         {
-            SendLeases();
+            _leases.SendLeases();
         }
     }
 
@@ -248,16 +243,16 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             context.SetTimer(QuorumTimer.OldLease, OldLeaseEnd - context.Now);
         }
 
-        RenewLease();
+        _leases.Renew();
         context.Emit(new QuorumEffect.ReadinessChanged());
         BeginNext();
     }
 
-    /// <summary>Starts the next round if a value is waiting, no round is running, and the previous quorum's leases have expired.</summary>
+    /// <summary>Starts the next round if a value is waiting, no round or read turn is running, and older leases have expired.</summary>
     private void BeginNext()
     {
         var isReady = Phase == PaxosPhase.Active ? proposals.HasWaiting : Phase == PaxosPhase.UpdatingPrevious && _previous is not null;
-        if (!isReady)
+        if (!isReady || _readTurn.IsOpen)
         {
             return;
         }
@@ -292,7 +287,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     private void Begin(byte[] bytes, StoreTransaction transaction)
     {
         _replied.Clear();
-        _heldPn.Clear();
+        _leases.OnBegin();
         _roundStartedAt = context.Now;
         var version = log.Last + 1;
         log.Accept(bytes, transaction, () =>
@@ -306,7 +301,6 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             return;
         }
 
-        _unannounced = null;
         var begin = log.Message(_epoch, PaxosOperation.Begin) with { Values = new Dictionary<ulong, byte[]> { [version] = bytes } };
         foreach (var peon in _peons)
         {
@@ -331,9 +325,8 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             && accept.LastCommitted == log.Last)
         {
             _replied.Add(from);
-            _heldPn[from] = accept.UncommittedPn;
             _behind.Remove(from);
-            _readers.Remove(from); // The peon gave up its lease when it received the begin.
+            _leases.OnAccepted(from, accept.UncommittedPn);
         }
         else
         {
@@ -368,25 +361,26 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         var committed = log.CommitPending();
         context.Pass(Failpoint.Paxos7CommitWritten);
         var commit = log.Message(_epoch, PaxosOperation.Commit) with { Values = new Dictionary<ulong, byte[]> { [version] = bytes } };
-        var mayRead = _roundStartedAt - _committed >= context.Options.GrantDelay || context.Now - _granted >= context.Options.GrantInterval;
+        var mayRead = _roundStartedAt - _committed >= context.Options.GrantDelay
+            || context.Now - _leases.GrantedAt >= context.Options.GrantInterval;
         _committed = context.Now;
         _behind.UnionWith(_peons.Where(peon => !_replied.Contains(peon)));
-        _unannounced = commit;
-        if (mayRead)
-        {
-            AnnounceCommit(grants: true);
-        }
-
+        _leases.OnCommitted(commit, grants: mayRead);
         context.Emit(committed);
         proposals.Committed(version);
         Phase = PaxosPhase.Active;
         if (changesMap)
         {
-            RenewLease(); // A new monmap restarts the quorum, but a write to the monmap prefix need not be a new map.
+            _leases.Renew(); // A new monmap restarts the quorum, but a write to the monmap prefix need not be a new map.
+        }
+        else if (lease.IsRunningOut && context.Options.GivesReadTurns)
+        {
+            _readTurn.Open(_quorum.Count);
+            OfferReadTurn();
         }
         else
         {
-            ScheduleRenewal();
+            _leases.ScheduleRenewal();
             if (!mayRead && _peons.Count > 0)
             {
                 context.SetTimer(QuorumTimer.LeaseGrant, context.Options.GrantDelay);
@@ -402,97 +396,45 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     /// and no peon that has yet to accept the previous value. A monmap change or an earlier leader's value needs the whole quorum.
     /// </summary>
     private bool IsAccepted(PendingValue value) => Phase == PaxosPhase.Updating && !value.ChangesMap
-        ? _replied.Contains(context.Rank) && _replied.Count >= context.Map.Majority && _behind.Count == 0 && _readers.Count == 0
+        ? _replied.Contains(context.Rank) && _replied.Count >= context.Map.Majority && _behind.Count == 0 && !_leases.HasReaders
         : _replied.Count == _quorum.Count;
-
-    /// <summary>Requests a new promise from every peon. Once all have acknowledged, the extended lease is granted to them.</summary>
-    private void RenewLease()
-    {
-        if (_peons.Count == 0)
-        {
-            return;
-        }
-
-        _leaseAcks.Clear();
-        _grantsFollow = true;
-        SendLeases();
-        ScheduleRenewal();
-        if (!context.IsSet(QuorumTimer.LeaseAckTimeout))
-        {
-            context.SetPeerTimeout(QuorumTimer.LeaseAckTimeout, context.Options.LeaseAckTimeout);
-        }
-
-        context.Pass(Failpoint.Paxos10LeaseSent);
-    }
-
-    /// <summary>Sends the last commit if it is still unsent. During a burst it is withheld, because the next begin implies it.</summary>
-    private void AnnounceCommit(bool grants)
-    {
-        if (_unannounced is not { } commit)
-        {
-            return;
-        }
-
-        _unannounced = null;
-        foreach (var peon in _peons)
-        {
-            var message = _heldPn.GetValueOrDefault(peon) == commit.Pn ? commit with { Values = new Dictionary<ulong, byte[]>() } : commit;
-            context.Send(peon, grants ? Grant(peon, message) : message);
-        }
-
-        context.Pass(Failpoint.Paxos8CommitSent);
-    }
-
-    private void SendLeases()
-    {
-        AnnounceCommit(grants: false);
-        var grant = log.Message(_epoch, PaxosOperation.Lease);
-        foreach (var peon in _peons)
-        {
-            context.Send(peon, Grant(peon, grant));
-        }
-    }
-
-    private PaxosMessage Grant(int peon, PaxosMessage message)
-    {
-        var end = lease.GrantFor(peon);
-        if (end > TimeSpan.Zero)
-        {
-            _readers.Add(peon);
-            _granted = context.Now;
-        }
-
-        return message with { Lease = end };
-    }
 
     private void OnLeaseAck(int from)
     {
-        _leaseAcks.Add(from);
-        if (_leaseAcks.Count < _peons.Count)
+        var isRenewed = _leases.OnAck(from);
+        if (_readTurn.IsAnswered)
         {
-            return;
+            ContinueReadTurn();
         }
-
-        context.CancelTimer(QuorumTimer.LeaseAckTimeout);
-        if (!_grantsFollow)
+        else if (isRenewed)
         {
-            return;
-        }
+            if (Phase == PaxosPhase.Active)
+            {
+                _leases.SendLeases();
+            }
 
-        _grantsFollow = false;
-        if (Phase == PaxosPhase.Active)
-        {
-            SendLeases();
+            context.Emit(new QuorumEffect.ReadinessChanged());
         }
-
-        context.Emit(new QuorumEffect.ReadinessChanged());
     }
 
-    private void ScheduleRenewal()
+    private void ContinueReadTurn()
     {
-        if (_peons.Count > 0)
+        context.CancelTimer(QuorumTimer.LeaseAckTimeout);
+        context.Emit(new QuorumEffect.ReadinessChanged());
+        if (!_readTurn.IsComplete)
         {
-            context.SetTimer(QuorumTimer.LeaseRenew, context.Options.LeaseRenewInterval);
+            OfferReadTurn();
+            return;
         }
+
+        _readTurn.Close();
+        _leases.SendLeases(); // The offer may have had little time left, and the next renewal is not due yet.
+        BeginNext();
+    }
+
+    private void OfferReadTurn()
+    {
+        _readTurn.OnOffered();
+        _leases.Renew(grantsFollow: false);
     }
 }
