@@ -39,6 +39,32 @@ public sealed class SlowDiskTests
         }
     }
 
+    [Theory]
+    [InlineData("a,b,c", 2, 4.5, "mons a,b,c are slow")]
+    [InlineData("a,c", 4.6, 14, "mons a,c are slow")]
+    [InlineData("a", 3, 40, "mon a is slow")]
+    [InlineData("c", 1.2, 25, null)]
+    public void Health_names_every_monitor_whose_isolated_stalls_add_up(string names, double stall, double period, string? summary)
+    {
+        var cluster = new TestCluster(3).Start();
+        for (var repeat = 0; repeat < 4; repeat++)
+        {
+            foreach (var name in names.Split(','))
+            {
+                cluster.Give(name, new MonitorInput.Stored(0, TimeSpan.FromSeconds(stall)));
+                cluster.Give(name, new MonitorInput.Stored(0, TimeSpan.Zero));
+            }
+
+            cluster.Pass(TimeSpan.FromSeconds(period));
+        }
+
+        Assert.Equal(summary is not null, Health().Contains($"MON_DISK_SLOW: {summary}", StringComparison.Ordinal));
+        cluster.Pass(TimeSpan.FromSeconds(65));
+        Assert.DoesNotContain("MON_DISK_SLOW", Health(), StringComparison.Ordinal);
+
+        string Health() => cluster.Connect("b").Run("health", "detail", "detail").Output;
+    }
+
     [Fact]
     public void A_long_but_tolerable_sync_only_raises_a_warning()
     {

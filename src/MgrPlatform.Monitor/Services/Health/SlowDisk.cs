@@ -14,15 +14,20 @@ internal sealed class SlowDisk(MonitorContext monitor)
     public const string Code = "MON_DISK_SLOW";
 
     private static readonly TimeSpan Threshold = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan SingleSyncThreshold = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ClearDelay = TimeSpan.FromSeconds(30);
 
+    // Slow syncs that add up to the limit within the window raise the check, however many fast ones are between them.
+    private static readonly TimeSpan StallLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StallWindow = TimeSpan.FromMinutes(1);
+
+    private readonly Queue<(TimeSpan EndedAt, TimeSpan Length)> _stalls = [];
+    private TimeSpan _stallingUntil;
     private long _milliseconds;
     private TimeSpan? _clearAt;
     private bool _isFailing;
 
     /// <summary>The sync latency; 0 unless the disk is slow.</summary>
-    public long SyncMilliseconds => monitor.Elapsed >= _clearAt ? 0 : _milliseconds;
+    public long SyncMilliseconds => monitor.Elapsed >= _clearAt && monitor.Elapsed >= _stallingUntil ? 0 : _milliseconds;
 
     /// <summary>Builds the check from the reports of the quorum's members, and from the pings of the monitors that it leaves out.</summary>
     public static HealthCheck? Check(MonitorContext monitor, IReadOnlyDictionary<string, MemberReport> members)
@@ -59,14 +64,14 @@ internal sealed class SlowDisk(MonitorContext monitor)
                 : new MonitorEffect.Report(LogLevel.Information, "the disk no longer counts as failing"));
         }
 
-        // The estimate ignores a single slow sync, but a long one has paused the whole quorum.
-        var syncTime = lastSync >= SingleSyncThreshold ? lastSync : latency;
-        if (syncTime < Threshold || lastSync < Threshold)
+        var isStalling = lastSync >= Threshold && AddStall(lastSync) >= StallLimit;
+        if (lastSync < Threshold || (latency < Threshold && !isStalling))
         {
             _clearAt ??= monitor.Elapsed + ClearDelay;
             return;
         }
 
+        var syncTime = isStalling ? _stalls.Max(static stall => stall.Length) : latency;
         var milliseconds = (long)syncTime.TotalMilliseconds;
         if (milliseconds > SyncMilliseconds * 2 || milliseconds < SyncMilliseconds / 2)
         {
@@ -76,6 +81,22 @@ internal sealed class SlowDisk(MonitorContext monitor)
         }
 
         _clearAt = null;
+        if (isStalling)
+        {
+            _stallingUntil = monitor.Elapsed + StallWindow; // Any shorter time would clear the check between regular stalls.
+        }
+    }
+
+    /// <summary>Returns the total length of the slow syncs in the window.</summary>
+    private TimeSpan AddStall(TimeSpan length)
+    {
+        _stalls.Enqueue((monitor.Elapsed, length));
+        while (monitor.Elapsed - _stalls.Peek().EndedAt > StallWindow)
+        {
+            _stalls.Dequeue();
+        }
+
+        return TimeSpan.FromTicks(_stalls.Sum(static stall => stall.Length.Ticks));
     }
 
     /// <summary>Returns text such as " on sda of node1", or nothing if the store is not on a block device.</summary>
