@@ -25,6 +25,11 @@ public interface IPeerHandler
     /// <summary>A message arrived. Its memory is not reused, so the handler may keep it.</summary>
     ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message);
 
+    /// <summary>All messages that arrived together have been delivered. A handler that collects messages can process them now.</summary>
+    void OnBatchDelivered()
+    {
+    }
+
     /// <summary>
     /// A lossless session lost its connection, or a connection attempt failed. The session stays open and can resume until it is
     /// closed.

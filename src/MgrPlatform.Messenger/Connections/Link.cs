@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Net.Sockets;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Wire.Encoding;
@@ -78,9 +77,9 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
             await PassOnAsync();
             await ReadAsync();
         }
-        catch (Exception error) when (IsOfTransport(error))
+        catch (Exception error) when (LinkFailures.IsOfTransport(error))
         {
-            Stop(BrokenBy(error));
+            Stop(LinkFailures.BrokenBy(error));
         }
         catch (Exception error)
         {
@@ -202,11 +201,6 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         }
     }
 
-    internal static bool IsOfTransport(Exception error) =>
-        error is IOException or SocketException or ConnectionAbortedException or ObjectDisposedException;
-
-    internal static CloseReason BrokenBy(Exception error) => new(CloseKind.Reset, $"the connection failed: {error.Message}");
-
     /// <summary>Sends an acknowledgement frame if no outgoing message has carried the acknowledgement.</summary>
     private void PayAcknowledgement(LinkWriter writer)
     {
@@ -248,6 +242,8 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
                 while (await StepAsync())
                 {
                 }
+
+                EndBatch();
             }
 
             Volatile.Write(ref _unreadBytes, _unread.Length);
@@ -336,9 +332,9 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
                 Stop(new CloseReason(CloseKind.Reset, "the peer closed the connection"));
             }
         }
-        catch (Exception error) when (IsOfTransport(error))
+        catch (Exception error) when (LinkFailures.IsOfTransport(error))
         {
-            Stop(BrokenBy(error));
+            Stop(LinkFailures.BrokenBy(error));
         }
     }
 
@@ -390,7 +386,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
                 Stop(new CloseReason(CloseKind.Replaced, "connection race: the peer's connection wins"));
                 return false;
             case ConnectionEffect.Refused refused:
-                StopGracefully(new CloseReason(KindOf(refused.Kind), refused.Reason, refused.BadMethod));
+                StopGracefully(new CloseReason(LinkFailures.KindOf(refused.Kind), refused.Reason, refused.BadMethod));
                 return false;
             default:
                 return false; // A keepalive acknowledgement only needs to update the time of the last input.
@@ -416,9 +412,21 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         }
         finally
         {
-            Volatile.Write(ref _lastSeen, context.Time.GetTimestamp());
-            Volatile.Write(ref _isHandling, false);
+            EndHandling();
         }
+    }
+
+    private void EndBatch()
+    {
+        Volatile.Write(ref _isHandling, true);
+        Owner?.Handler.OnBatchDelivered();
+        EndHandling();
+    }
+
+    private void EndHandling()
+    {
+        Volatile.Write(ref _lastSeen, context.Time.GetTimestamp());
+        Volatile.Write(ref _isHandling, false);
     }
 
     private async ValueTask DecideAsync(SessionRequest request)
@@ -488,13 +496,4 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
             await closing;
         }
     }
-
-    private static CloseKind KindOf(RefusalKind kind) => kind switch
-    {
-        RefusalKind.Authentication => CloseKind.AuthenticationRefused,
-        RefusalKind.NotNow => CloseKind.NoCredentials,
-        RefusalKind.Features => CloseKind.MissingFeatures,
-        RefusalKind.WrongPeer => CloseKind.WrongPeer,
-        _ => CloseKind.Replaced,
-    };
 }

@@ -100,9 +100,9 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
                 await _work.WaitAsync();
             }
         }
-        catch (Exception error) when (Link.IsOfTransport(error))
+        catch (Exception error) when (LinkFailures.IsOfTransport(error))
         {
-            link.Stop(Link.BrokenBy(error));
+            link.Stop(LinkFailures.BrokenBy(error));
         }
         catch (Exception error)
         {

@@ -10,7 +10,7 @@ namespace MgrPlatform.Monitor.Connections;
 /// <param name="messages">The maximum number of queued messages of all clients together.</param>
 /// <param name="bytes">The maximum queued bytes of all clients together. An empty inbox accepts one message of any size.</param>
 /// <param name="perClient">The maximum number of queued messages per client.</param>
-/// <param name="wake">Called, outside the lock, when the inbox stops being empty.</param>
+/// <param name="wake">Called outside the lock, once for each time that the inbox stops being empty. It may run the loop.</param>
 internal sealed class ClientInbox(int messages, long bytes, int perClient, Action wake)
 {
     private readonly Lock _gate = new();
@@ -19,6 +19,7 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
     private int _count;
     private long _bytes;
     private bool _isClosed;
+    private bool _isWakeDue;
 
     public bool IsEmpty
     {
@@ -33,10 +34,10 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
 
     /// <summary>
     /// Queues an input, and waits for space if necessary. Only one call per lane may be pending. A closed inbox discards the input.
+    /// The caller must call <see cref="Wake"/> after the last of the inputs that it has.
     /// </summary>
     public async ValueTask PostAsync(ClientLane lane, MonitorInput input, int size)
     {
-        bool isFirst;
         while (true)
         {
             Task room;
@@ -50,8 +51,8 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
                 var fits = Fits(size);
                 if (fits && lane.Waiting.Count < perClient)
                 {
-                    isFirst = Add(lane, input, size);
-                    break;
+                    Add(lane, input, size);
+                    return;
                 }
 
                 lane.SpaceAvailable ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -63,16 +64,14 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
                 }
             }
 
+            Wake();
             await room;
         }
-
-        WakeIf(isFirst);
     }
 
     /// <summary>Queues an input regardless of the limits. It is used for a client's connect and disconnect events.</summary>
     public void Post(ClientLane lane, MonitorInput input)
     {
-        bool isFirst;
         lock (_gate)
         {
             if (_isClosed)
@@ -80,10 +79,22 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
                 return;
             }
 
-            isFirst = Add(lane, input, size: 0);
+            Add(lane, input, size: 0);
         }
 
-        WakeIf(isFirst);
+        Wake();
+    }
+
+    /// <summary>
+    /// Wakes the loop for the queued inputs. The loop may run and sync on the caller's thread, which reads nothing meanwhile. Waking it
+    /// for each message would therefore give each of a client's parallel writes its own commit.
+    /// </summary>
+    public void Wake()
+    {
+        if (Interlocked.Exchange(ref _isWakeDue, false))
+        {
+            wake();
+        }
     }
 
     public bool TryTake([NotNullWhen(true)] out MonitorInput? input)
@@ -139,16 +150,7 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
 
     private bool Fits(int size) => _count == 0 || (_count < messages && _bytes + size <= bytes);
 
-    private void WakeIf(bool isFirst)
-    {
-        if (isFirst)
-        {
-            wake();
-        }
-    }
-
-    /// <summary>Queues the input, and returns true if the inbox was empty.</summary>
-    private bool Add(ClientLane lane, MonitorInput input, int size)
+    private void Add(ClientLane lane, MonitorInput input, int size)
     {
         lane.Waiting.Enqueue((input, size));
         _count++;
@@ -158,7 +160,10 @@ internal sealed class ClientInbox(int messages, long bytes, int perClient, Actio
             _roundRobin.Enqueue(lane);
         }
 
-        return _count == 1;
+        if (_count == 1)
+        {
+            Volatile.Write(ref _isWakeDue, true);
+        }
     }
 
     /// <summary>Wakes one waiting connection per free slot. A connection whose message still does not fit waits again.</summary>

@@ -194,6 +194,8 @@ internal sealed class MonitorConnections(
         };
     }
 
+    public void OnBatchDelivered() => inbox.Wake();
+
     /// <summary>
     /// A refused connection is the quickest sign that a monitor's process has exited. A monitor that loses a connection therefore
     /// reconnects, even if the peer had opened it.

@@ -84,7 +84,13 @@ public sealed class MonitorCore
         _monitor.Budget.BeginStep();
         _quorum.UpdateContext();
         Take(input);
-        _quorum.Propose();
+
+        // The writes that are queued behind this message join the same proposal. The announced tick proposes it at the latest.
+        if (input is not MonitorInput.ClientMessage || Pressure?.HasClientInputs != true)
+        {
+            _quorum.Propose();
+        }
+
         _managers.ConnectIfNeeded();
         AnnounceTick();
     }

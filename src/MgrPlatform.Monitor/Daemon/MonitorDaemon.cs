@@ -113,6 +113,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
 
     bool ILoopPressure.HasMonitorInputs => _inputs.Reader.Count > 0;
 
+    bool ILoopPressure.HasClientInputs => !_inbox.IsEmpty;
+
     bool ILoopPressure.IsCongested(long connection) => _connections.IsCongested(connection);
 
     /// <summary>Opens the store, starts listening, and starts the loop.</summary>

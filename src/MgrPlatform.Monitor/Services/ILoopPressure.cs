@@ -9,6 +9,9 @@ public interface ILoopPressure
     /// <summary>More messages from other monitors are queued. One of them may be a heartbeat.</summary>
     bool HasMonitorInputs { get; }
 
+    /// <summary>More messages from clients are queued. Their writes can join the next proposal.</summary>
+    bool HasClientInputs { get; }
+
     /// <summary>Whether a client has yet to read much of what earlier steps have sent it.</summary>
     bool IsCongested(long connection);
 }

@@ -27,6 +27,20 @@ public sealed class ClientInboxTests
     }
 
     [Fact]
+    public async Task The_loop_is_woken_once_for_the_messages_that_arrived_together()
+    {
+        var inbox = New();
+        await inbox.PostAsync(_greedy, MessageFrom(_greedy), size: 1);
+        await inbox.PostAsync(_greedy, MessageFrom(_greedy), size: 1);
+        Assert.Equal(0, _woken);
+
+        inbox.Wake();
+        inbox.Wake();
+
+        Assert.Equal(1, _woken);
+    }
+
+    [Fact]
     public async Task A_client_with_a_full_queue_waits_until_it_is_half_empty_and_blocks_no_other()
     {
         var inbox = New(perClient: 4);
@@ -36,6 +50,7 @@ public sealed class ClientInboxTests
         }
 
         var waiting = inbox.PostAsync(_greedy, MessageFrom(_greedy), size: 1).AsTask();
+        Assert.Equal(1, _woken);
         Assert.True(inbox.PostAsync(_modest, MessageFrom(_modest), size: 1).AsTask().IsCompletedSuccessfully);
         Assert.False(waiting.IsCompleted);
 

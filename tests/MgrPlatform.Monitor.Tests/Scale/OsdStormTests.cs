@@ -217,6 +217,8 @@ public sealed class OsdStormTests
 
         public bool HasMonitorInputs => true;
 
+        public bool HasClientInputs => false;
+
         public bool IsCongested(long connection) => false;
     }
 }

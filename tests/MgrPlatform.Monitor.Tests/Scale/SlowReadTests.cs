@@ -76,6 +76,8 @@ public sealed class SlowReadTests
 
         public bool HasMonitorInputs => false;
 
+        public bool HasClientInputs => false;
+
         public bool IsCongested(long connection) => false;
     }
 }

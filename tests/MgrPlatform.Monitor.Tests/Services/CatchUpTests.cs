@@ -28,6 +28,8 @@ public sealed class CatchUpTests : ILoopPressure
 
     bool ILoopPressure.HasMonitorInputs => false;
 
+    bool ILoopPressure.HasClientInputs => false;
+
     private OsdMapService Osds => _cluster.Leader.Service<OsdMapService>();
 
     private IEnumerable<int> ReceivedEpochs =>
