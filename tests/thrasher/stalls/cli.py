@@ -1,13 +1,18 @@
-"""Runs three monitors on stalling disks, and reports elections, redundancy and writes. Fails if a write is lost. Needs root."""
+"""Runs three monitors on stalling disks, and reports elections, redundancy, writes and reads. Fails if a write is lost. Needs root."""
 
 import argparse
+import json
 import os
 import shutil
 import tempfile
 import threading
 import time
+import uuid
+from functools import partial
 from pathlib import Path
-from typing import Any, Optional
+from typing import Any, Callable, Optional
+
+import rados
 
 from .. import program
 from ..admin import Admin
@@ -21,6 +26,10 @@ _TOPOLOGY = Topology(hosts=(), manager_count=0)
 # Its disk is the one that stalls least, so it serves the client and the status.
 _OBSERVER = "mon.b"
 _WARM_UP_SECONDS = 10
+# Each writer pauses for its own time after a reply. Writers in step would share their commits, and leave gaps for reads.
+_WRITER_PAUSES = (0.2, 0.5, 0.8)
+_READER_PAUSE = 0.5
+_SESSION_PAUSE = 5
 
 
 class Trial:
@@ -28,7 +37,8 @@ class Trial:
         self._cluster = cluster
         self._disks = disks
         self._mgrp = mgrp
-        self._acknowledged: list[float] = []
+        self._acknowledged: dict[str, float] = {}
+        self._slow_disks: set[str] = set()
         self._is_over = threading.Event()
 
     def run(self, events: list[Event]) -> str:
@@ -37,14 +47,17 @@ class Trial:
         self._await_full_quorum()
         for option in ("paxos_propose_interval", "paxos_min_wait"):
             self._cluster.admin.run(f"config rm mon {option}")
-        addresses = self._status()["monmap"]["mons"][1]["public_addrs"]["addrvec"]
-        client = Admin(self._cluster.connect(mon_host_override=f"v2:{addresses[0]['addr']}"), timeout=2 * SECONDS)
+        writers = [Admin(self._connect(_OBSERVER), timeout=2 * SECONDS) for _ in _WRITER_PAUSES]
+        readers = [Admin(self._connect(monitor), timeout=2 * SECONDS) for monitor in _TOPOLOGY.monitors]
         epoch = self._status()["election_epoch"]
 
         began = time.monotonic()
-        workers = [in_background(lambda: self._write(client)), in_background(lambda: self._apply(events, began))]
+        workers = [in_background(partial(self._write, writer, pause)) for writer, pause in zip(writers, _WRITER_PAUSES)]
+        workers.append(in_background(lambda: self._apply(events, began)))
+        reads = [in_background(partial(self._measure_longest, partial(self._read, reader), _READER_PAUSE)) for reader in readers]
+        sessions = in_background(lambda: self._measure_longest(self._open_session, _SESSION_PAUSE))
         incomplete = self._measure_incomplete(began + SECONDS)
-        times = [began, *self._acknowledged, time.monotonic()]
+        times = [began, *sorted(self._acknowledged.values()), time.monotonic()]
         elections = (self._status()["election_epoch"] - epoch + 1) // 2
         self._is_over.set()
 
@@ -54,11 +67,19 @@ class Trial:
             worker.result()
         self._await_full_quorum()
         pause = max(later - earlier for earlier, later in zip(times, times[1:]))
-        return f"{elections} elections, incomplete for {incomplete:.0f} of {SECONDS} s, {len(times) - 2} writes, longest gap {pause:.1f} s"
+        waits = " / ".join(f"{read.result():.1f}" for read in reads)
+        return (f"{elections} elections, incomplete for {incomplete:.0f} of {SECONDS} s, {len(times) - 2} writes, "
+                f"longest gap {pause:.1f} s, longest read by rank {waits} s, longest new session {sessions.result():.1f} s, "
+                f"slow disks [{' '.join(sorted(self._slow_disks))}]")
 
     def count_lost_writes(self) -> int:
         stored = self._cluster.admin.query("config-key dump stalls/")
-        return sum(stored.get(f"stalls/{number}") != str(number) for number in range(len(self._acknowledged)))
+        return sum(stored.get(key) != key for key in self._acknowledged)
+
+    def _connect(self, monitor: str) -> rados.Rados:
+        """If this monitor disconnects the client, the client moves to another one."""
+        addresses = self._status()["monmap"]["mons"][_TOPOLOGY.monitors.index(monitor)]["public_addrs"]["addrvec"]
+        return self._cluster.connect(mon_host_override=f"v2:{addresses[0]['addr']}")
 
     def _status(self) -> Any:
         return self._cluster.tell(_OBSERVER, "mon_status")
@@ -79,11 +100,26 @@ class Trial:
             total += 0 if self._is_complete() else time.monotonic() - sampled
         return total
 
-    def _write(self, client: Admin) -> None:
-        while not self._is_over.wait(1):
-            number = len(self._acknowledged)
-            client.send({"prefix": "config-key set", "key": f"stalls/{number}", "val": str(number)})
-            self._acknowledged.append(time.monotonic())
+    def _write(self, client: Admin, pause: float) -> None:
+        while not self._is_over.wait(pause):
+            key = f"stalls/{uuid.uuid4()}"
+            client.send({"prefix": "config-key set", "key": key, "val": key})
+            self._acknowledged[key] = time.monotonic()
+
+    def _read(self, client: Admin) -> None:
+        checks = json.loads(client.send({"prefix": "health", "detail": "detail", "format": "json"}))["checks"]
+        self._slow_disks.update(line["message"].split()[0] for line in checks.get("MON_DISK_SLOW", {}).get("detail", []))
+
+    def _open_session(self) -> None:
+        self._cluster.connect().shutdown()
+
+    def _measure_longest(self, call: Callable[[], None], pause: float) -> float:
+        longest = 0.0
+        while not self._is_over.wait(pause):
+            began = time.monotonic()
+            call()
+            longest = max(longest, time.monotonic() - began)
+        return longest
 
     def _apply(self, events: list[Event], began: float) -> None:
         for event in sorted(events):

@@ -34,6 +34,7 @@ PROFILES = {
         Event(0, "mon.c", "each", 1.1), Event(0, "mon.c", "restart"), Event(15, "mon.c", "each", 0),
         *_stalls("mon.c", 1.1, every=20, first=20)],
     "all-disks": _random_stalls(),
+    "in-turn": [Event(turn * 1.5, f"mon.{'abc'[turn % 3]}", "next", 2) for turn in range(int(SECONDS / 1.5))],
     "leader-2s": [Event(0, "mon.a", "each", 2)],
     "peon-4s": [Event(0, "mon.c", "each", 4)],
     "leader-7s-stalls": _stalls("mon.a", 7, every=20),
