@@ -13,7 +13,8 @@ public sealed class SlowHardware(Randomness random)
     private readonly ulong _slowLinks = random.Chance(0.5) ? ulong.MaxValue : random.Next();
     private readonly double _jitter = random.Pick([0, 0.2, 0.7]);
 
-    public TimeSpan MaxSync { get; } = TimeSpan.FromMilliseconds(random.Pick([1, 300, 600, 1000, 2000, 3000]));
+    /// <summary>Below 3 s, from which a disk counts as failing and its monitor rightly leaves the quorum.</summary>
+    public TimeSpan MaxSync { get; } = TimeSpan.FromMilliseconds(random.Pick([1, 300, 600, 1000, 2000, 2900]));
 
     /// <summary>In each direction.</summary>
     public TimeSpan MaxLinkDelay { get; } = TimeSpan.FromMilliseconds(random.Pick([0, 0, 100, 250, 500]));
