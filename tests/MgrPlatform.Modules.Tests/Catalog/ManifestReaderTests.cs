@@ -96,7 +96,7 @@ public sealed class ManifestReaderTests
     [InlineData(
         "\"lenguage\": \"x\"",
         "lenguage: unknown field; valid fields are name, version, description, language, command, entry, "
-        + "interpreter, isolation, engine, standby, requires, capabilities, sandbox, limits, pages, compatibility, level, "
+        + "interpreter, isolation, engine, standby, requires, capabilities, sandbox, limits, pages, compatibility, "
         + "store_version, keep_ports, held_changes, sdk_version")]
     [InlineData("\"held_changes\": \"error\"", "held_changes: 'error' is not one of succeed, fail")]
     public void Each_error_names_its_field(string field, string problem)
@@ -162,7 +162,7 @@ public sealed class ManifestReaderTests
                 : $$$"""{"name":"a","language":"python","{{{section}}}":{"?":1}}""";
             var known = Read(unknown).Problems.Single().Split("valid fields are ")[1].Split(", ");
 
-            Assert.Equal(properties.Select(property => property.Key).Where(name => name[0] != '$').Order(), known.Order());
+            Assert.Equal(properties.Select(property => property.Key).Except(["$schema", "level"]).Order(), known.Order());
         }
 
         foreach (var (name, bounds) in schema["properties"]!["limits"]!["properties"]!.AsObject())
