@@ -1,5 +1,5 @@
 using System.Net;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 using Microsoft.Extensions.DependencyInjection;
 using UrlProbe;
 
@@ -16,7 +16,7 @@ public sealed class UrlProbeTests
     [InlineData("http://up", "/probes?seconds=0", 400, "between 1 and 20")]
     public async Task The_routes_report_which_URLs_respond(string urls, string path, int status, string body)
     {
-        await using var host = await TestHost.StartAsync<UrlProbeModule>(setup =>
+        await using var host = await FakeModuleHost.StartAsync<UrlProbeModule>(setup =>
         {
             setup.Options["urls"] = urls;
             setup.ConfigureServices = services => services.AddHttpClient<Prober>().ConfigurePrimaryHttpMessageHandler(() => new Network());

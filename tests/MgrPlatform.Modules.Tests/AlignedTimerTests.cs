@@ -1,4 +1,4 @@
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Tests;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
@@ -8,7 +8,7 @@ public sealed class CommandTests
     [Fact]
     public async Task A_method_is_declared_with_a_Ceph_command_signature()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         var declared = host.Declarations["commands"]!.AsArray().ToDictionary(command => (string)command!["cmd"]!, command => command!);
 
@@ -27,7 +27,7 @@ public sealed class CommandTests
     [Fact]
     public async Task Arguments_that_are_not_given_have_the_defaults_of_the_method()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         Assert.Equal(CommandReply.Success("Hello, world!"), await host.CommandAsync("hello"));
         Assert.Equal(
@@ -37,7 +37,7 @@ public sealed class CommandTests
     [Fact]
     public async Task Numbers_may_come_as_text_and_a_list_may_come_as_one_value()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         var many = await host.CommandAsync("sum", new JsonObject { ["numbers"] = new JsonArray(1, "2", 3), ["factor"] = "0.5" });
         var one = await host.CommandAsync("sum", new JsonObject { ["numbers"] = "7", ["factor"] = 2 });
@@ -52,7 +52,7 @@ public sealed class CommandTests
     [InlineData("""{"factor": 1}""", "missing required parameter numbers")]
     public async Task A_wrong_argument_is_refused_with_its_name(string arguments, string sentence)
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         var reply = await host.CommandAsync("sum", JsonNode.Parse(arguments)!.AsObject());
 
@@ -62,7 +62,7 @@ public sealed class CommandTests
     [Fact]
     public async Task An_object_becomes_text_in_the_format_that_was_asked_for()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
         JsonObject Arguments() => new() { ["depth"] = "very_deep", ["now"] = true };
 
         var json = await host.CommandAsync("dig", Arguments(), "json", "from a file");
@@ -78,7 +78,7 @@ public sealed class CommandTests
     [Fact]
     public async Task A_method_may_write_its_JSON_itself()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         Assert.Equal("{\"a\":1}", (await host.CommandAsync("write", format: "json")).Output);
         Assert.Equal("a: 1\n", (await host.CommandAsync("write", format: "yaml")).Output);
@@ -87,7 +87,7 @@ public sealed class CommandTests
     [Fact]
     public async Task Only_exceptions_other_than_CommandException_return_a_traceback()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         var refused = await host.CommandAsync("osd count");
         var crashed = await host.CommandAsync("crash");
@@ -101,20 +101,20 @@ public sealed class CommandTests
     [Fact]
     public async Task A_command_whose_caller_gave_up_is_cancelled()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
         using var caller = new CancellationTokenSource();
 
-        var waiting = host.CommandOfImpatientCallerAsync("wait", null, caller.Token);
+        var waiting = host.CallAsync("command", new JsonObject { ["cmd"] = new JsonObject { ["prefix"] = "wait" } }, caller.Token);
         await host.Module.Serving.Task.WaitAsync(TimeSpan.FromSeconds(10), TestContext.Current.CancellationToken);
         await caller.CancelAsync();
 
-        Assert.Equal(-125, (await waiting).Code);
+        Assert.Equal(-125, (int)(await waiting)["retval"]!);
     }
 
     [Fact]
     public async Task A_command_without_a_method_goes_to_HandleCommandAsync()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         Assert.Equal("free: 1", (await host.CommandAsync("free words", new JsonObject { ["x"] = 1 })).Output);
     }
@@ -122,7 +122,7 @@ public sealed class CommandTests
     [Fact]
     public async Task A_call_that_the_manifest_denies_fails_the_command_with_EACCES()
     {
-        await using var host = await TestHost.StartAsync<Sample>(setup => setup.Denied.Add("get"));
+        await using var host = await FakeModuleHost.StartAsync<Sample>(setup => setup.Denied.Add("get"));
 
         Assert.Equal(new CommandReply(-13, "", "the manifest does not allow get"), await host.CommandAsync("osd count"));
     }
@@ -130,7 +130,7 @@ public sealed class CommandTests
     [Fact]
     public async Task A_remote_method_takes_and_returns_JSON()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         var echo = await host.RemoteAsync("echo", new JsonObject { ["a"] = 1 }, 2);
 

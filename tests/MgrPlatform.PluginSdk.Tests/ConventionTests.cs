@@ -1,5 +1,6 @@
 using System.ComponentModel.DataAnnotations;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Sdk;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,7 +16,7 @@ public sealed class ConventionTests
     {
         var time = new ManualTimeProvider();
         Ledger ledger;
-        await using (var host = await TestHost.StartAsync<Shop>(setup => setup.Time = time))
+        await using (var host = await FakeModuleHost.StartAsync<Shop>(setup => setup.Time = time))
         {
             ledger = host.Module.Ledger;
             await host.RequestAsync("POST", "/orders", """{"lines": []}""");
@@ -61,7 +62,7 @@ public sealed class ConventionTests
     [InlineData("/lines?count=9999999999", 400, """{"error":"The field count must be between 0 and 100."}""")]
     public async Task A_route_responds_as_in_ASP_NET(string path, int status, string body)
     {
-        await using var host = await TestHost.StartAsync<Shop>();
+        await using var host = await FakeModuleHost.StartAsync<Shop>();
 
         var response = await host.RequestAsync("GET", path);
 
@@ -71,7 +72,7 @@ public sealed class ConventionTests
     [Fact]
     public async Task A_result_keeps_its_headers()
     {
-        await using var host = await TestHost.StartAsync<Shop>();
+        await using var host = await FakeModuleHost.StartAsync<Shop>();
 
         var headers = (await host.RequestAsync("POST", "/orders", """{"lines": []}""")).Headers;
 
@@ -84,7 +85,7 @@ public sealed class ConventionTests
     [InlineData("""{"lines": [], "note": "rush"}""", "a rush order needs a line")]
     public async Task An_invalid_body_gets_status_400(string body, string message)
     {
-        await using var host = await TestHost.StartAsync<Shop>();
+        await using var host = await FakeModuleHost.StartAsync<Shop>();
 
         var response = await host.RequestAsync("POST", "/orders", body);
 
@@ -97,7 +98,7 @@ public sealed class ConventionTests
     [InlineData(500, -22, "", "The field count must be between 0 and 100.")]
     public async Task A_command_validates_its_arguments_and_collects_a_sequence(int count, int code, string output, string status)
     {
-        await using var host = await TestHost.StartAsync<Shop>();
+        await using var host = await FakeModuleHost.StartAsync<Shop>();
 
         var reply = await host.CommandAsync("lines", new() { ["count"] = count }, "json");
 
@@ -109,7 +110,7 @@ public sealed class ConventionTests
     [InlineData("/results/endless")]
     public async Task An_endless_sequence_fails_at_the_reply_limit(string path)
     {
-        await using var host = await TestHost.StartAsync<Shop>();
+        await using var host = await FakeModuleHost.StartAsync<Shop>();
 
         var error = await Assert.ThrowsAsync<ModuleCallException>(() => host.RequestAsync("GET", path));
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.PluginSdk.Tests;
 

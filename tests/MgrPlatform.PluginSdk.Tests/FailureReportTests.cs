@@ -1,4 +1,4 @@
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
@@ -7,7 +7,7 @@ public sealed class FailureReportTests
     [Fact]
     public async Task The_end_of_serve_is_reported_if_its_exception_cannot_be_described()
     {
-        await using var host = await TestHost.StartAsync<Failing>();
+        await using var host = await FakeModuleHost.StartAsync<Failing>();
 
         await host.UntilAsync(static it => it.ServeEnded);
 

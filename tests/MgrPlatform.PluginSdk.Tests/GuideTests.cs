@@ -1,34 +1,24 @@
 using System.ComponentModel.DataAnnotations;
 using MgrPlatform.PluginSdk.Documents;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
-/// <summary>The first module and the test of docs/module-authors/dotnet.md.</summary>
-public sealed class GuideTests : IDisposable
+/// <summary>The first module of docs/module-authors/dotnet.md.</summary>
+public sealed class GuideTests
 {
-    private readonly string _manifest = Path.GetTempFileName();
-
-    public GuideTests() => File.WriteAllText(
-        _manifest, File.ReadAllText(TestFiles.Find("docs/module-authors/dotnet.md")).Split("```json")[1].Split("```")[0]);
-
-    public void Dispose() => File.Delete(_manifest);
-
     [Fact]
     public async Task The_example_module_exports_the_size_of_the_largest_pool()
     {
-        await using var host = await TestHost.StartAsync<PoolSizes>(setup =>
-        {
-            setup.Manifest = _manifest;
-            setup.Documents["df"] = """{"pools": [{"name": "rbd", "stats": {"stored": 4096}}]}""";
-        });
+        await using var host = await FakeModuleHost.StartAsync<PoolSizes>(
+            static setup => setup.Documents["df"] = """{"pools": [{"name": "rbd", "stats": {"stored": 4096}}]}""");
 
-        await host.AdvanceAsync(TimeSpan.FromMinutes(5));
+        await host.RunScheduleAsync("sample");
 
         Assert.Equal(4096, host.Metric("largest_bytes"));
-        Assert.Equal("rbd", (string?)(await host.TableAsync("pool sizes"))[0]["pool"]);
+        Assert.Equal("""[{"pool":"rbd","stored":4096}]""", (await host.CommandAsync("pool sizes")).Output);
         Assert.Equal("""{"stored":4096}""", (await host.RequestAsync("GET", "/pools/rbd")).Text);
         Assert.Equal(404, (await host.RequestAsync("GET", "/pools/other")).Status);
     }

@@ -1,48 +1,42 @@
 using System.Text.Json;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
 public sealed class HandlerResultTests
 {
-    [Theory]
-    [InlineData("0.8", "session", 200)]
-    [InlineData("0.9", "", 204)]
-    public async Task From_level_0_9_a_handler_that_is_declared_as_Task_has_no_result(string level, string output, int status)
+    [Fact]
+    public async Task A_handler_that_is_declared_as_Task_has_no_result()
     {
-        await using var host = await Loading.AtLevelAsync<Results>(level);
+        await using var host = await FakeModuleHost.StartAsync<Results>();
 
-        Assert.Equal(output, (await host.CommandAsync("refresh")).Output);
-        Assert.Equal(output, $"{await host.RemoteAsync("refresh")}");
-        Assert.Equal(status, (await host.RequestAsync("GET", "/refresh")).Status);
+        Assert.Empty((await host.CommandAsync("refresh")).Output);
+        Assert.Empty($"{await host.RemoteAsync("refresh")}");
+        Assert.Equal(204, (await host.RequestAsync("GET", "/refresh")).Status);
     }
 
-    [Theory]
-    [InlineData("0.8", 200, 1)]
-    [InlineData("0.9", 409, 0)]
-    public async Task From_level_0_9_a_route_can_return_a_command_reply(string level, int status, int warnings)
+    [Fact]
+    public async Task A_route_can_return_a_command_reply()
     {
-        await using var host = await Loading.AtLevelAsync<Results>(level);
+        await using var host = await FakeModuleHost.StartAsync<Results>();
 
-        Assert.Equal(status, (await host.RequestAsync("GET", "/busy")).Status);
-        Assert.Equal(warnings, host.Declarations["warnings"]!.AsArray().Count);
+        Assert.Equal(409, (await host.RequestAsync("GET", "/busy")).Status);
+        Assert.Empty(host.Declarations["warnings"]!.AsArray());
     }
 
-    [Theory]
-    [InlineData("0.8", 200)]
-    [InlineData("0.9", 400)]
-    public async Task From_level_0_9_a_JSON_body_that_is_not_UTF_8_is_refused(string level, int status)
+    [Fact]
+    public async Task A_JSON_body_that_is_not_UTF_8_is_refused()
     {
-        await using var host = await Loading.AtLevelAsync<Results>(level);
+        await using var host = await FakeModuleHost.StartAsync<Results>();
         var call = new RouteCall("a", "POST", "/tenants") { MayWrite = true, Body = (byte[])[.. "{\"name\": \""u8, 0xF6, .. "\"}"u8] };
 
-        Assert.Equal(status, (await host.CallRouteAsync(call)).Status);
+        Assert.Equal(400, (await host.CallRouteAsync(call)).Status);
     }
 
     [Fact]
     public async Task A_route_can_write_its_JSON_as_a_command_can()
     {
-        await using var host = await Loading.AtLevelAsync<Results>("0.9");
+        await using var host = await FakeModuleHost.StartAsync<Results>();
 
         Assert.Equal("7", (await host.RequestAsync("GET", "/written")).Text);
     }
@@ -50,7 +44,7 @@ public sealed class HandlerResultTests
     [Fact]
     public async Task One_failed_load_reports_every_mistake_with_the_type_as_it_was_written()
     {
-        var error = await Assert.ThrowsAsync<ModuleCallException>(() => TestHost.StartAsync<Mistaken>());
+        var error = await Assert.ThrowsAsync<ModuleCallException>(() => FakeModuleHost.StartAsync<Mistaken>());
 
         const string Numbers = "use string, bool, int, long, uint, ulong, double, float,";
         const string ForArgument =

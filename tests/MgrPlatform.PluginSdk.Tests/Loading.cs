@@ -1,32 +1,13 @@
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
 internal static class Loading
 {
-    public static async Task<TestHost<TModule>> AtLevelAsync<TModule>(string level, Action<TestHostSetup>? configure = null)
+    public static async Task FailsAsync<TModule>(string message, Action<FakeHostSetup>? setup = null)
         where TModule : MgrModule
     {
-        var manifest = Path.GetTempFileName();
-        try
-        {
-            await File.WriteAllTextAsync(manifest, $$"""{"name": "a", "language": "dotnet", "level": "{{level}}"}""");
-            return await TestHost.StartAsync<TModule>(setup =>
-            {
-                setup.Manifest = manifest;
-                configure?.Invoke(setup);
-            });
-        }
-        finally
-        {
-            File.Delete(manifest);
-        }
-    }
-
-    public static async Task FailsAsync<TModule>(string message, Action<TestHostSetup>? setup = null)
-        where TModule : MgrModule
-    {
-        var error = await Assert.ThrowsAsync<ModuleCallException>(() => TestHost.StartAsync<TModule>(setup));
+        var error = await Assert.ThrowsAsync<ModuleCallException>(() => FakeModuleHost.StartAsync<TModule>(setup));
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
     }
 }

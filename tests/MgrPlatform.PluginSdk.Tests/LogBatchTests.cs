@@ -2,7 +2,8 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using MgrPlatform.PluginSdk.Hosting;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Sdk;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk.Tests;
@@ -46,9 +47,9 @@ public sealed class LogBatchTests
     }
 
     [Fact]
-    public async Task The_test_host_shows_a_line_as_soon_as_it_is_logged()
+    public async Task A_flush_sends_every_line_that_was_logged_before_it()
     {
-        await using var host = await TestHost.StartAsync<Talkative>();
+        await using var host = await FakeModuleHost.StartAsync<Talkative>();
 
         for (var count = 1; count <= 100; count++)
         {

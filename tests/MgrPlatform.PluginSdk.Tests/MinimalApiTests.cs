@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using MgrPlatform.TestKit.Sdk;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Mvc;
@@ -47,7 +48,7 @@ public sealed class MinimalApiTests
     private static async Task CompareAsync(
         Delegate handler, string method, string path, Func<Random, Func<string, string>, (string Query, string Body)> generate)
     {
-        await using var host = await Loading.AtLevelAsync<Quotas>("0.8");
+        await using var host = await FakeModuleHost.StartAsync<Quotas>();
         await using var services = new ServiceCollection().AddLogging().BuildServiceProvider();
         var options = new RequestDelegateFactoryOptions
         {

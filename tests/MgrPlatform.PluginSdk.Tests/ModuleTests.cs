@@ -1,4 +1,4 @@
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
@@ -7,7 +7,7 @@ public sealed class ModuleTests
     [Fact]
     public async Task A_property_is_declared_as_an_option_with_its_initial_value()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         var options = host.Declarations["options"]!.AsArray().ToDictionary(option => (string)option!["name"]!, option => option!);
 
@@ -23,7 +23,7 @@ public sealed class ModuleTests
     [Fact]
     public async Task A_per_manager_value_applies_only_to_localized_options()
     {
-        await using var host = await TestHost.StartAsync<Sample>(setup => setup.Options["x/place"] = "moon");
+        await using var host = await FakeModuleHost.StartAsync<Sample>(setup => setup.Options["x/place"] = "moon");
 
         Assert.Equal("world", host.Module.Place);
         Assert.Equal("moon", host.Module.Host.Options.Find("place"));
@@ -32,7 +32,7 @@ public sealed class ModuleTests
     [Fact]
     public async Task A_per_manager_value_overrides_the_global_value()
     {
-        await using var host = await TestHost.StartAsync<Sample>(setup =>
+        await using var host = await FakeModuleHost.StartAsync<Sample>(setup =>
         {
             setup.Options["interval"] = "7";
             setup.Options["x/interval"] = "9";
@@ -48,7 +48,7 @@ public sealed class ModuleTests
     [Fact]
     public async Task A_changed_option_reaches_the_property_before_the_module_is_notified()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         await host.SetOptionAsync("place", "moon");
 
@@ -59,7 +59,7 @@ public sealed class ModuleTests
     [Fact]
     public async Task A_command_sees_a_changed_option_even_if_the_change_handler_is_slow()
     {
-        await using var host = await TestHost.StartAsync<SlowToTakeOptions>();
+        await using var host = await FakeModuleHost.StartAsync<SlowToTakeOptions>();
 
         var change = host.SetOptionAsync("place", "moon");
         var reply = host.CommandAsync("place");
@@ -73,7 +73,7 @@ public sealed class ModuleTests
     [Fact]
     public async Task A_stored_value_of_the_wrong_type_leaves_the_default_and_is_logged()
     {
-        await using var host = await TestHost.StartAsync<Sample>(setup => setup.Options["interval"] = "often");
+        await using var host = await FakeModuleHost.StartAsync<Sample>(setup => setup.Options["interval"] = "often");
 
         await host.UntilAsync(h => h.Log.Any(line => line.Level == "warning"));
 
@@ -87,7 +87,7 @@ public sealed class ModuleTests
     [Fact]
     public async Task A_key_that_was_written_can_be_read_at_once()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         var reply = await host.CommandAsync("remember", new() { ["key"] = "k", ["value"] = "v" });
 
@@ -97,7 +97,7 @@ public sealed class ModuleTests
     [Fact]
     public async Task Serve_runs_after_start_and_ends_with_shutdown()
     {
-        var host = await TestHost.StartAsync<Sample>();
+        var host = await FakeModuleHost.StartAsync<Sample>();
         await host.UntilAsync(h => h.Health.ContainsKey("SAMPLE"));
         await host.UntilAsync(h => h.Log.Any(line => line.Message == "serving world"));
 
@@ -111,7 +111,7 @@ public sealed class ModuleTests
     [Fact]
     public async Task A_serve_that_fails_is_reported_with_its_traceback()
     {
-        await using var host = await TestHost.StartAsync<Sample>(setup => setup.Options["fail"] = "yes");
+        await using var host = await FakeModuleHost.StartAsync<Sample>(setup => setup.Options["fail"] = "yes");
 
         await host.UntilAsync(h => h.ServeEnded);
 
@@ -120,21 +120,21 @@ public sealed class ModuleTests
     }
 
     [Fact]
-    public async Task Only_subscribed_notifications_are_delivered()
+    public async Task Notifications_are_subscribed_to_and_delivered()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         await host.NotifyAsync(NotifyType.OsdMap);
         await host.NotifyAsync(NotifyType.ClusterLog, """{"message": "osd.1 is slow"}""");
 
         Assert.Equal(["osd_map", "osd.1 is slow"], host.Module.Notified);
-        await Assert.ThrowsAsync<InvalidOperationException>(() => host.NotifyAsync(NotifyType.Health));
+        Assert.Equal(["clog", "osd_map"], host.Declarations["notify_types"]!.AsArray().Select(static type => $"{type}").Order());
     }
 
     [Fact]
     public async Task A_document_that_has_not_changed_is_the_same_object()
     {
-        await using var host = await TestHost.StartAsync<Sample>(setup => setup.Documents["osd_map"] = """{"osds": [1, 2]}""");
+        await using var host = await FakeModuleHost.StartAsync<Sample>(setup => setup.Documents["osd_map"] = """{"osds": [1, 2]}""");
 
         var first = await host.Module.Host.GetAsync("osd_map", TestContext.Current.CancellationToken);
         var again = await host.Module.Host.GetAsync("osd_map", TestContext.Current.CancellationToken);

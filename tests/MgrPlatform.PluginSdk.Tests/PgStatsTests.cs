@@ -1,4 +1,4 @@
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
@@ -6,9 +6,10 @@ public sealed class PgStatsTests
 {
     private const string Pgs = """
         {"pg_stats": [
-          {"pgid": "1.0", "state": "active+clean", "acting": [1, 2], "stat_sum": {"num_bytes": 0},
-           "last_scrub_stamp": "2026-01-02T03:04:05.000006+0100", "last_clean": "0.000000"},
-          {"pgid": "1.1", "state": "unknown", "acting": [], "stat_sum": {"num_bytes": 0}}]}
+          {"pgid": "1.0", "state": "active+clean", "acting": [1, 2], "num_bytes": 0,
+           "last_scrub_stamp": "2026-01-02T03:04:05.000006+0100", "last_clean": "0.000000", "scrub_schedule": null},
+          {"pgid": "1.1", "state": "unknown", "acting": null, "num_bytes": null,
+           "last_scrub_stamp": null, "last_clean": null, "scrub_schedule": null}]}
         """;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -16,7 +17,7 @@ public sealed class PgStatsTests
     [Fact]
     public async Task A_record_gets_its_fields_and_null_for_those_that_were_not_reported()
     {
-        await using var test = await TestHost.StartAsync<Reader>(static setup => setup.Documents["pg_stats"] = Pgs);
+        await using var test = await FakeModuleHost.StartAsync<Reader>(static setup => setup.Documents["pg_stats"] = Pgs);
 
         var pgs = await test.Module.Host.GetPgStatsAsync<Pg>(Token);
 
@@ -29,27 +30,25 @@ public sealed class PgStatsTests
     }
 
     [Fact]
-    public async Task A_class_with_computed_properties_reads_a_snapshot()
+    public async Task A_class_with_computed_properties_is_read()
     {
-        await using var test = await TestHost.StartAsync<Reader>(setup => setup.Snapshot = "tests/assets/snapshots/format-1.snapshot");
+        await using var test = await FakeModuleHost.StartAsync<Reader>(static setup => setup.Documents["pg_stats"] = Pgs);
 
         var pgs = await test.Module.Host.GetPgStatsAsync<MappedPg>(Token);
 
-        Assert.Contains(pgs, static pg => pg.Copies > 0);
+        Assert.Equal([2, null], pgs.Select(static pg => pg.Copies));
     }
 
     [Fact]
     public async Task A_wrong_type_and_missing_statistics_are_errors()
     {
-        await using var test = await TestHost.StartAsync<Reader>();
+        await using var test = await FakeModuleHost.StartAsync<Reader>();
         var host = test.Module.Host;
 
         var strict = await Assert.ThrowsAsync<InvalidOperationException>(() => host.GetPgStatsAsync<StrictPg>(Token).AsTask());
-        var unknown = await Assert.ThrowsAsync<ModuleCallException>(() => host.GetPgStatsAsync<MisspeltPg>(Token).AsTask());
         var missing = await Assert.ThrowsAsync<ModuleCallException>(() => host.GetPgStatsAsync<Pg>(Token).AsTask());
 
         Assert.Contains("'num_bytes' must be nullable", strict.Message, StringComparison.Ordinal);
-        Assert.Contains("no field 'num_byte'", unknown.Message, StringComparison.Ordinal);
         Assert.Equal(-ErrorCode.NotFound, missing.Errno);
     }
 
@@ -65,6 +64,4 @@ public sealed class PgStatsTests
     public sealed record Pg(string Pgid, long? NumBytes, DateTimeOffset? LastScrubStamp, DateTimeOffset? LastClean, string? ScrubSchedule);
 
     public sealed record StrictPg(string State, long NumBytes);
-
-    public sealed record MisspeltPg(long? NumByte);
 }

@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Reflection.Metadata;
-using System.Text.Json;
 using MgrPlatform.PluginSdk.Hosting;
 using Microsoft.AspNetCore.Mvc;
 
@@ -12,8 +11,7 @@ public sealed class ReflectionCacheTests
     [Fact]
     public void A_binding_attribute_still_applies_after_the_caches_are_cleared()
     {
-        var rules = new ModuleRules(JsonElement.Parse("""{"rules": ["request_binding"]}"""));
-        var routes = new RouteTable(typeof(Paged), rules, null, new DeclarationErrors());
+        var routes = new RouteTable(typeof(Paged), null, new DeclarationErrors());
         var before = Parameters();
 
         foreach (var handler in typeof(object).Assembly.GetCustomAttributes<MetadataUpdateHandlerAttribute>())

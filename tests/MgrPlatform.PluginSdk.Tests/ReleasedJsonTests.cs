@@ -1,13 +1,14 @@
 using MgrPlatform.PluginSdk.Hosting;
 using MgrPlatform.PluginSdk.Hosting.Json;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.PluginSdk.Hosting.PlainForm;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
 public sealed class ReleasedJsonTests
 {
     private static readonly Dictionary<string, string> Stored = File
-        .ReadLines(TestFiles.Find("tests/assets/packages/dotnet-values-0.6.0.tsv"))
+        .ReadLines(RepositoryFolder.File("tests/assets/packages/dotnet-values-0.6.0.tsv"))
         .Select(static line => line.Split('\t'))
         .ToDictionary(static cells => cells[0], static cells => cells[1]);
 
@@ -21,15 +22,15 @@ public sealed class ReleasedJsonTests
         static pair => Assert.Equal(Write(pair.Value), Write(ReadLike(pair.Value, Stored[pair.Key]))));
 
     [Fact]
-    public void The_plain_form_writes_every_value_as_the_release_did() => Assert.All(
+    public void The_plain_form_reproduces_every_value_that_the_release_stored() => Assert.All(
         ReleasedValues.Unchanged.Concat(ReleasedValues.Replies).Concat(ReleasedValues.Corrected),
-        static pair => Assert.Equal(Stored[pair.Key], ResultText.Format(JsonForm.Plain.Write(pair.Value), "json")));
+        static pair => Assert.Equal(Stored[pair.Key], ResultText.Format(JsonForm.Plain.Reproduce(pair.Value), "json")));
 
     [Fact]
-    public void The_plain_form_reads_the_values_of_both_releases() => Assert.All(
+    public void Values_of_both_releases_are_read_if_the_record_or_the_wrapper_names_the_plain_form() => Assert.All(
         ReleasedValues.Unchanged.Concat(ReleasedValues.Corrected),
         static pair => Assert.All(
-            [Stored[pair.Key], Write(pair.Value)],
+            [Stored[pair.Key], Write(pair.Value), $"""["mgrp:json:1","plain",{Stored[pair.Key]}]"""],
             json => Assert.Equal(Write(pair.Value), Write(ReadLike(pair.Value, json, JsonForm.Plain)))));
 
     [Theory]
@@ -47,5 +48,5 @@ public sealed class ReleasedJsonTests
 
     private static object? ReadLike(object value, string json, JsonForm? form = null) =>
         typeof(StoredJson).GetMethod(nameof(StoredJson.Read))!.MakeGenericMethod(value.GetType())
-            .Invoke(new StoredJson(form ?? JsonForm.Attributes, form ?? JsonForm.Attributes), [json]);
+            .Invoke(new StoredJson(form ?? JsonForm.Attributes), [json]);
 }

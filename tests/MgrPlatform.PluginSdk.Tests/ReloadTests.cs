@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
@@ -12,7 +12,7 @@ public sealed class ReloadTests
     [InlineData(ShutdownReason.Exit, null)]
     public async Task A_module_gets_the_reason_and_exports_its_state_only_for_a_reload(ShutdownReason reason, int? exported)
     {
-        await using var host = await TestHost.StartAsync<Keeping>(static setup => setup.State = 3);
+        await using var host = await FakeModuleHost.StartAsync<Keeping>(static setup => setup.State = 3);
 
         var state = await host.StopAsync(reason);
 
@@ -22,7 +22,7 @@ public sealed class ReloadTests
     [Fact]
     public async Task A_module_without_state_declares_none_so_that_its_commands_never_wait()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         Assert.Equal((false, false), ((bool)host.Declarations["exports_state"]!, (bool)host.Declarations["imports_state"]!));
     }
@@ -30,7 +30,7 @@ public sealed class ReloadTests
     [Fact]
     public async Task A_method_that_only_has_the_name_of_the_migration_step_is_not_declared_as_one()
     {
-        await using var host = await TestHost.StartAsync<WithOwnMigration>();
+        await using var host = await FakeModuleHost.StartAsync<WithOwnMigration>();
 
         Assert.False((bool)host.Declarations["migrates_store"]!);
     }

@@ -4,27 +4,25 @@ using System.Security.Claims;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using MgrPlatform.TestKit.Sdk;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
-/// <summary>What <see cref="MinimalApiTests"/> cannot compare: levels, stricter rules, schemas and headers.</summary>
+/// <summary>What <see cref="MinimalApiTests"/> cannot compare: stricter rules, schemas and headers.</summary>
 public sealed class RequestBindingTests
 {
     private enum Tier { Hot, VeryCold }
 
-    [Theory]
-    [InlineData("0.6", "-1 False 0 True")]
-    [InlineData("0.7", "-1 False 0 True")]
-    [InlineData("0.8", "3 True 5 False")]
-    public async Task The_level_decides_how_released_signatures_are_bound(string level, string expected)
+    [Fact]
+    public async Task Names_are_matched_in_any_spelling_and_a_private_setter_is_not_used()
     {
         const string Body = """{"maxBytes": 5, "approved": true}""";
-        await using var host = await Loading.AtLevelAsync<Bound>(level);
+        await using var host = await FakeModuleHost.StartAsync<Bound>();
 
-        Assert.Equal(expected, (await host.RequestAsync("PUT", "/read/3?dryRun=true", Body)).Text);
+        Assert.Equal("3 True 5 False", (await host.RequestAsync("PUT", "/read/3?dryRun=true", Body)).Text);
         Assert.Equal("5 False", (await host.RequestAsync("PUT", "/change", Body)).Text);
     }
 
@@ -48,7 +46,7 @@ public sealed class RequestBindingTests
     [InlineData("/wrapped", """{"maxBytes": 5}""", 400, "write the name as 'max_bytes'")]
     public async Task A_value_is_bound_or_refused(string path, string body, int status, string text)
     {
-        await using var host = await Loading.AtLevelAsync<Bound>("0.8");
+        await using var host = await FakeModuleHost.StartAsync<Bound>();
 
         var response = await host.RequestAsync("PUT", path, body);
 
@@ -59,7 +57,7 @@ public sealed class RequestBindingTests
     [Fact]
     public async Task The_schema_of_a_body_has_what_a_request_can_set()
     {
-        await using var host = await Loading.AtLevelAsync<Bound>("0.8");
+        await using var host = await FakeModuleHost.StartAsync<Bound>();
 
         var route = host.Declarations["routes"]!.AsArray().Single(static route => (string?)route!["path"] == "/plan")!;
 
@@ -76,18 +74,15 @@ public sealed class RequestBindingTests
         Assert.Empty(host.Declarations["warnings"]!.AsArray());
     }
 
-    [Theory]
-    [InlineData("/tenants/a é", 201, "/tenants/a%20%C3%A9")]
-    [InlineData("tenants/a", 502, null)]
-    public async Task The_test_host_applies_the_header_rules_of_rest(string location, int status, string? expected)
+    [Fact]
+    public async Task A_parameter_is_bound_to_a_header()
     {
-        await using var host = await Loading.AtLevelAsync<Bound>("0.8");
-        var headers = new Dictionary<string, string> { ["X-Module-Place"] = location, ["X-Other"] = "1" };
+        await using var host = await FakeModuleHost.StartAsync<Bound>();
+        var headers = new Dictionary<string, string> { ["X-Module-Place"] = "/tenants/a" };
 
         var response = await host.CallRouteAsync(new RouteCall("", "GET", "/header") { Headers = headers });
 
-        Assert.Equal((status, expected), (response.Status, response.Headers.GetValueOrDefault("Location")));
-        Assert.DoesNotContain("x-other", response.Text, StringComparison.Ordinal);
+        Assert.Equal((201, "/tenants/a"), (response.Status, response.Headers["location"]));
     }
 
     [Fact]
@@ -161,8 +156,7 @@ public sealed class RequestBindingTests
         public static string Wrapped(Wrapper wrapper) => $"{wrapper.Inner}";
 
         [ModuleRoute("GET", "/header")]
-        public static IResult Header([FromHeader(Name = "X-Module-Place")] string place, RouteRequest request) =>
-            Results.Created(place, request.Headers.Keys);
+        public static IResult Header([FromHeader(Name = "X-Module-Place")] string place) => Results.Created(place, null);
     }
 
     private sealed class Takes<TFirst, TSecond> : MgrModule

@@ -1,4 +1,4 @@
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
@@ -10,12 +10,10 @@ public sealed class RouteTests
     [InlineData("GET", "/osds/all", 200, """[{"osd":1,"used":2000000000000000},{"osd":2,"used":null}]""")]
     [InlineData("GET", "/osds/x", 400, """{"error":"osd_id: \"x\" is not a whole number that fits Int32"}""")]
     [InlineData("GET", "/osds/99", 404, """{"error":"there is no osd.99"}""")]
-    [InlineData("GET", "/nothing", 404, """{"error":"the module has no route for GET /nothing"}""")]
-    [InlineData("PUT", "/osds/3", 405, """{"error":"the module has no route for PUT /osds/3"}""")]
     [InlineData("DELETE", "/osds/3", 204, "")]
     public async Task A_request_is_bound_to_the_parameters_of_its_method(string method, string path, int status, string body)
     {
-        await using var host = await TestHost.StartAsync<Served>();
+        await using var host = await FakeModuleHost.StartAsync<Served>();
 
         var response = await host.RequestAsync(method, path);
 
@@ -33,7 +31,7 @@ public sealed class RouteTests
     [InlineData("""{"text": "hi", "keep_days": 1e99}""", 400, "Path: $.keep_days |")]
     public async Task A_body_that_does_not_fit_its_type_gets_status_400(string body, int status, string text)
     {
-        await using var host = await TestHost.StartAsync<Served>();
+        await using var host = await FakeModuleHost.StartAsync<Served>();
 
         var response = await host.RequestAsync("POST", "/notes", body);
 
@@ -41,19 +39,22 @@ public sealed class RouteTests
         Assert.Contains(text, response.Text, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_read_only_caller_cannot_use_a_route_that_writes()
+    [Theory]
+    [InlineData("GET", "r")]
+    [InlineData("DELETE", "rw")]
+    public async Task The_method_of_a_route_selects_its_permission(string method, string permission)
     {
-        await using var host = await TestHost.StartAsync<Served>();
+        await using var host = await FakeModuleHost.StartAsync<Served>();
 
-        Assert.Equal(403, (await host.CallRouteAsync(new RouteCall("", "DELETE", "/osds/3"))).Status);
-        Assert.Equal(200, (await host.CallRouteAsync(new RouteCall("", "GET", "/osds/3"))).Status);
+        var route = host.Declarations["routes"]!.AsArray().First(route => (string?)route!["method"] == method)!;
+
+        Assert.Equal(permission, (string?)route["perm"]);
     }
 
     [Fact]
     public async Task A_response_that_would_not_fit_in_a_message_fails_alone()
     {
-        await using var host = await TestHost.StartAsync<Served>();
+        await using var host = await FakeModuleHost.StartAsync<Served>();
 
         var error = await Assert.ThrowsAsync<ModuleCallException>(() => host.RequestAsync("GET", "/huge"));
 

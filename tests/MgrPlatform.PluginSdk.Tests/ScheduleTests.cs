@@ -1,57 +1,53 @@
 using System.Globalization;
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.PluginSdk.Hosting;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
 public sealed class ScheduleTests
 {
     [Fact]
-    public async Task Advancing_the_clock_runs_the_due_schedules_in_order()
+    public async Task Each_kind_of_schedule_is_declared()
     {
-        await using var host = await TestHost.StartAsync<Clocked>();
+        await using var host = await FakeModuleHost.StartAsync<Clocked>();
 
-        await host.AdvanceAsync(TimeSpan.FromMinutes(89));
-        Assert.Equal(["night 01:00 after never"], host.Module.Runs);
-        await host.AdvanceAsync(TimeSpan.FromMinutes(91));
+        var declared = host.Declarations["schedules"]!.AsArray().ToDictionary(static one => $"{one!["name"]}", static one => one!);
 
-        Assert.Equal(["night 01:00 after never", "fixed 01:30 after never", "fixed 03:00 after 01:30"], host.Module.Runs);
+        Assert.Equal("1h30m", (string?)declared["fixed"]["every"]);
+        Assert.Equal("poll_interval", (string?)declared["poll"]["every_option"]);
+        Assert.Equal(("0 2 * * *", "Europe/Berlin"), ((string?)declared["night"]["cron"], (string?)declared["night"]["timezone"]));
+    }
+
+    [Theory]
+    [InlineData("night", null, "timer", "night 01:30 after never")]
+    [InlineData("fixed", 4200, "timer", "fixed 01:30 after 01:10")]
+    [InlineData("poll", null, "manual", "poll 01:30 after never by hand")]
+    public async Task A_run_gets_its_times_and_its_trigger(string name, int? previous, string trigger, string expected)
+    {
+        await using var host = await FakeModuleHost.StartAsync<Clocked>();
+        var run = new JsonObject { ["name"] = name, ["due"] = 5400, ["previous"] = previous, ["trigger"] = trigger };
+
+        await host.CallAsync("schedule", run, TestContext.Current.CancellationToken);
+
+        Assert.Equal([expected], host.Module.Runs);
     }
 
     [Fact]
-    public async Task A_manual_run_does_not_move_the_timer()
+    public async Task The_option_of_an_interval_reaches_its_property()
     {
-        await using var host = await TestHost.StartAsync<Clocked>();
-        await host.AdvanceAsync(TimeSpan.FromMinutes(70));
+        await using var host = await FakeModuleHost.StartAsync<Clocked>();
 
-        await host.RunScheduleAsync("fixed");
-        await host.AdvanceAsync(TimeSpan.FromMinutes(20));
-
-        Assert.Equal(["fixed 01:10 after never by hand", "fixed 01:30 after 01:10"], host.Module.Runs.Skip(1));
-    }
-
-    [Fact]
-    public async Task An_option_sets_the_interval_and_missed_runs_merge()
-    {
-        await using var host = await TestHost.StartAsync<Clocked>();
-        await host.AdvanceAsync(TimeSpan.FromMinutes(30));
-        Assert.Empty(host.Module.Runs);
-
-        await host.SetOptionAsync("poll_interval", "10m");
-        await host.AdvanceAsync(TimeSpan.FromMinutes(10));
+        await host.SetOptionAsync("poll_interval", "600");
 
         Assert.Equal(TimeSpan.FromMinutes(10), host.Module.PollInterval);
-        Assert.Equal(["poll 00:30 after never", "poll 00:40 after 00:30"], host.Module.Runs);
     }
 
     [Fact]
-    public async Task A_failed_run_fails_the_test_with_its_stack_trace()
+    public async Task A_failed_run_is_reported_with_its_stack_trace()
     {
-        await using var host = await TestHost.StartAsync<Failing>();
+        await using var host = await FakeModuleHost.StartAsync<Failing>();
 
-        var error = await Assert.ThrowsAsync<ModuleCallException>(() => host.AdvanceAsync(TimeSpan.FromHours(1)));
+        var error = await Assert.ThrowsAsync<ModuleCallException>(() => host.RunScheduleAsync("check"));
 
         Assert.Contains("no luck", error.Message, StringComparison.Ordinal);
         Assert.Contains(nameof(Failing.Check), error.Traceback, StringComparison.Ordinal);
@@ -60,7 +56,7 @@ public sealed class ScheduleTests
     [Fact]
     public async Task A_shutdown_cancels_a_run_and_waits_for_it_before_exporting_state()
     {
-        await using var host = await TestHost.StartAsync<Slow>();
+        await using var host = await FakeModuleHost.StartAsync<Slow>();
         var run = host.RunScheduleAsync("work");
         await host.Module.Started.Task;
 
@@ -75,26 +71,7 @@ public sealed class ScheduleTests
     {
         await Loading.FailsAsync<TwoKinds>("TwoKinds.Check is a schedule and needs exactly one of");
         await Loading.FailsAsync<UnknownOption>("'pause', which is not a property with [ModuleOption]");
-        await Loading.FailsAsync<TooOften>("'10ms' is not an interval");
-        await Loading.FailsAsync<BadCron>("schedule 'check'");
         await Loading.FailsAsync<AsyncVoid>("is async void");
-    }
-
-    [Fact]
-    public void Cron_times_are_those_of_the_manager()
-    {
-        var cases = JsonElement.Parse(File.ReadAllText(TestFiles.Find("plugin-sdk/protocol/cron-cases.json")));
-        Assert.NotEqual(0, cases.GetArrayLength());
-        Assert.All(cases.EnumerateArray(), sample =>
-        {
-            var times = new CronTimes(Replies.Text(sample, "cron")!, Replies.Text(sample, "timezone"));
-            var time = sample.GetProperty("after").GetDateTimeOffset();
-            foreach (var expected in sample.GetProperty("next").EnumerateArray())
-            {
-                time = times.Next(time)!.Value;
-                Assert.Equal(expected.GetDateTimeOffset(), time);
-            }
-        });
     }
 
     private sealed class Clocked : MgrModule
@@ -115,11 +92,8 @@ public sealed class ScheduleTests
 
         private static string Clock(DateTimeOffset? time) => time?.ToString("HH:mm", CultureInfo.InvariantCulture) ?? "never";
 
-        private void Note(ScheduleRun run)
-        {
-            Assert.Equal(Host.Time.GetUtcNow(), run.Due);
+        private void Note(ScheduleRun run) =>
             Runs.Add($"{run.Name} {Clock(run.Due)} after {Clock(run.Previous)}{(run.IsManual ? " by hand" : "")}");
-        }
     }
 
     private sealed class Slow : MgrModule
@@ -156,18 +130,6 @@ public sealed class ScheduleTests
     private sealed class UnknownOption : MgrModule
     {
         [Schedule(EveryOption = "pause")]
-        public static int Check() => 0;
-    }
-
-    private sealed class TooOften : MgrModule
-    {
-        [Schedule(Every = "10ms")]
-        public static int Check() => 0;
-    }
-
-    private sealed class BadCron : MgrModule
-    {
-        [Schedule(Cron = "0 25 * * *")]
         public static int Check() => 0;
     }
 

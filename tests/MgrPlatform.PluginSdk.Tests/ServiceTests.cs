@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.TestKit.Sdk;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc.ModelBinding;
@@ -17,7 +18,7 @@ public sealed class ServiceTests
     [Fact]
     public async Task A_class_of_options_is_declared_and_follows_the_stored_values()
     {
-        await using var host = await Loading.AtLevelAsync<Configured>("0.8", static setup => setup.Options["max_pools"] = "7");
+        await using var host = await FakeModuleHost.StartAsync<Configured>(static setup => setup.Options["max_pools"] = "7");
 
         await host.SetOptionAsync("max_pools", "8");
         Assert.Equal("7 8", (await host.RequestAsync("GET", "/limits")).Text);
@@ -32,29 +33,28 @@ public sealed class ServiceTests
     }
 
     [Fact]
-    public async Task ValidateOnStart_stops_a_module_from_level_0_8()
+    public async Task ValidateOnStart_stops_a_module()
     {
-        await using var older = await Loading.AtLevelAsync<Working>("0.7", static setup => setup.Options["max_pools"] = "0");
         var error = await Assert.ThrowsAsync<ModuleCallException>(
-            static () => Loading.AtLevelAsync<Working>("0.8", static setup => setup.Options["max_pools"] = "0"));
+            static () => FakeModuleHost.StartAsync<Working>(static setup => setup.Options["max_pools"] = "0"));
 
-        Assert.Equal(["Working or one of its libraries calls ValidateOnStart"], Subjects(older.Declarations["notes"]));
         Assert.Contains("MaxPools must be between 1 and 100", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task An_HttpClient_causes_no_note_about_ValidateOnStart()
+    public async Task An_HttpClient_causes_no_warning_or_note()
     {
-        await using var host = await Loading.AtLevelAsync<Scoped>(
-            "0.7", static setup => setup.ConfigureServices = static services => services.AddHttpClient());
+        await using var host = await FakeModuleHost.StartAsync<Scoped>(
+            static setup => setup.ConfigureServices = static services => services.AddHttpClient());
 
-        Assert.DoesNotContain("ValidateOnStart", $"{host.Declarations["notes"]}", StringComparison.Ordinal);
+        Assert.Empty(Subjects(host.Declarations["warnings"]));
+        Assert.Empty(Subjects(host.Declarations["notes"]));
     }
 
     [Fact]
     public async Task ServeAsync_runs_a_BackgroundService_until_the_module_stops()
     {
-        await using var host = await Loading.AtLevelAsync<Working>("0.8");
+        await using var host = await FakeModuleHost.StartAsync<Working>();
         await host.UntilAsync(static host => !host.Log.IsEmpty);
 
         await host.StopAsync();
@@ -62,12 +62,11 @@ public sealed class ServiceTests
         Assert.Equal(["started", "stopped"], host.Log.Select(static line => line.Message));
     }
 
-    [Theory]
-    [InlineData("0.7", """{"max_bytes": 5}""", """{"max_bytes":5}""")]
-    [InlineData("0.8", """{"maxBytes": 5,}""", """{"max-bytes":5}""")]
-    public async Task JSON_options_apply_to_routes_from_level_0_8(string level, string body, string expected)
+    [Fact]
+    public async Task JSON_options_apply_to_routes()
     {
-        await using var host = await Loading.AtLevelAsync<Configured>(level);
+        var (body, expected) = ("""{"maxBytes": 5,}""", """{"max-bytes":5}""");
+        await using var host = await FakeModuleHost.StartAsync<Configured>();
 
         Assert.Equal(expected, (await host.RequestAsync("PUT", "/quota", body)).Text);
         Assert.Equal(expected, (await host.RequestAsync("PUT", "/quota?kind=result", body)).Text);
@@ -79,7 +78,7 @@ public sealed class ServiceTests
     [Fact]
     public async Task A_route_gets_services_from_a_scope_of_its_own_and_never_from_the_body()
     {
-        await using var host = await Loading.AtLevelAsync<Scoped>("0.8");
+        await using var host = await FakeModuleHost.StartAsync<Scoped>();
 
         await host.RequestAsync("PUT", "/");
         var response = await host.RequestAsync("PUT", "/?region=x", """{"is_closed": true}""");
@@ -88,12 +87,10 @@ public sealed class ServiceTests
         Assert.Equal([true, true], host.Module.Sessions.Select(static session => session.IsClosed));
     }
 
-    [Theory]
-    [InlineData("0.7", "notes", "warnings")]
-    [InlineData("0.8", "warnings", "notes")]
-    public async Task Each_ignored_convention_is_named(string level, string list, string empty)
+    [Fact]
+    public async Task Each_ignored_convention_is_named()
     {
-        await using var host = await Loading.AtLevelAsync<Ignoring>(level, static setup => setup.ConfigureServices = static services =>
+        await using var host = await FakeModuleHost.StartAsync<Ignoring>(static setup => setup.ConfigureServices = static services =>
             services.AddCors().AddModuleOptions<Limits>().Services.AddModuleOptions<Session>());
 
         Assert.Equal(
@@ -109,8 +106,8 @@ public sealed class ServiceTests
                 "Limits has validation attributes",
                 "Session has no option",
             ],
-            Subjects(host.Declarations[list]));
-        Assert.Empty(Subjects(host.Declarations[empty]));
+            Subjects(host.Declarations["warnings"]));
+        Assert.Empty(Subjects(host.Declarations["notes"]));
     }
 
     private static IEnumerable<string> Subjects(JsonNode? messages) =>

@@ -1,5 +1,5 @@
 using System.ComponentModel.DataAnnotations;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
@@ -9,9 +9,9 @@ namespace MgrPlatform.PluginSdk.Tests;
 public sealed class SignatureTests
 {
     [Fact]
-    public async Task At_level_0_7_a_module_with_misleading_signatures_loads_and_each_is_named()
+    public async Task A_module_with_misleading_signatures_loads_and_each_is_named()
     {
-        await using var host = await Loading.AtLevelAsync<Wrong>("0.7");
+        await using var host = await FakeModuleHost.StartAsync<Wrong>();
 
         Assert.Equal(
             [
@@ -19,10 +19,8 @@ public sealed class SignatureTests
                 "Wrong.Download returns Stream",
                 "Wrong.Fields returns WithField",
                 "Wrong.Forget is async void",
-                "Wrong.Header has FromHeaderAttribute",
                 "Wrong.Limit is an option",
                 "Wrong.Mvc returns ActionResult",
-                "Wrong.Reply returns CommandReply",
                 "Wrong.Result returns IResult",
                 "Wrong.Step returns Boolean",
                 "Wrong.Tasks returns Task",
@@ -33,7 +31,7 @@ public sealed class SignatureTests
     [Fact]
     public async Task A_correct_module_has_no_warning()
     {
-        await using var host = await TestHost.StartAsync<Sample>();
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
 
         Assert.Empty(host.Declarations["warnings"]!.AsArray());
     }
@@ -57,7 +55,7 @@ public sealed class SignatureTests
         public static Stream Download() => Stream.Null;
 
         [ModuleRoute("GET", "/header")]
-        public static string Header([FromHeader] string accept) => accept;
+        public static string HarmlessHeader([FromHeader] string accept) => accept;
 
         [ModuleRoute("GET", "/query")]
         public static string Harmless([FromQuery] string name) => name;
@@ -66,7 +64,7 @@ public sealed class SignatureTests
         public static ActionResult<int> Mvc() => 1;
 
         [ModuleRoute("GET", "/reply")]
-        public static CommandReply Reply() => CommandReply.Success();
+        public static CommandReply HarmlessReply() => CommandReply.Success();
 
         [ModuleCommand("fields")]
         public static List<WithField> Fields() => [new()];

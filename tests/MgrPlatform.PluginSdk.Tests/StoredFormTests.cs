@@ -1,10 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using MgrPlatform.PluginSdk.Hosting.Json;
+using MgrPlatform.PluginSdk.Hosting.PlainForm;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
-/// <summary>A value is read in the form that it was stored in, whatever the module's level is now.</summary>
+/// <summary>A value is read in the form that it was stored in. Clusters have these samples in their stores, so never change one.</summary>
 public sealed class StoredFormTests
 {
     private const string WrappedTicket = """["mgrp:json:1","attributes",{"pool":"rbd","note":"new"}]""";
@@ -13,57 +15,63 @@ public sealed class StoredFormTests
     private static readonly JsonForm[] Forms = [JsonForm.Plain, JsonForm.Attributes];
 
     [Theory]
-    [InlineData("plain", "plain", """{"time":2592000}""")]
-    [InlineData("attributes", "attributes", """{"time":2592000000}""")]
-    [InlineData("plain", "attributes", """["mgrp:json:1","attributes",{"time":2592000000}]""")]
-    [InlineData("attributes", "plain", """["mgrp:json:1","plain",{"time":2592000}]""")]
-    public void A_value_is_read_after_the_level_is_raised_or_lowered(string recorded, string writer, string json)
+    [InlineData("plain", """{"time":2592000}""", """["mgrp:json:1","attributes",{"time":2592000000}]""")]
+    [InlineData("plain", """["mgrp:json:1","attributes",{"time":2592000000}]""", """["mgrp:json:1","attributes",{"time":2592000000}]""")]
+    [InlineData("attributes", """{"time":2592000000}""", """{"time":2592000000}""")]
+    [InlineData("attributes", """["mgrp:json:1","plain",{"time":2592000}]""", """{"time":2592000000}""")]
+    [InlineData(null, """{"time":2592000000}""", """{"time":2592000000}""")]
+    public async Task A_value_is_read_in_its_form_and_written_with_attributes(string? recorded, string stored, string rewritten)
     {
-        var first = JsonForm.Find(recorded)!;
+        await using var host = await FakeModuleHost.StartAsync<Empty>(setup => (setup.StoredForm, setup.Store["key"]) = (recorded, stored));
+        var store = host.Module.Host.Store;
 
-        Assert.Equal(json, new StoredJson(JsonForm.Find(writer)!, first).Write(new Retention(Month))!.ToJsonString());
-        Assert.All(Forms, reader => Assert.Equal(Month, new StoredJson(reader, first).Read<Retention>(json)!.Time));
+        Assert.Equal(Month, store.GetJson<Retention>("key")!.Time);
+        await store.SetJsonAsync("key", new Retention(Month), TestContext.Current.CancellationToken);
+
+        Assert.Equal(rewritten, store.Get("key"));
     }
+
+    [Fact]
+    public Task An_unknown_form_fails_the_load() =>
+        Loading.FailsAsync<Empty>("stored in the form 'later'", static setup => setup.StoredForm = "later");
 
     [Theory]
     [InlineData("""{"time":2592000,"extra":{"owner":"ops"}}""")]
     [InlineData("""{"time":2592000000,"owner":"ops"}""")]
     public void A_value_that_shows_its_form_is_read_whatever_the_record_says(string json) => Assert.All(Forms, form =>
     {
-        var policy = new StoredJson(form, form).Read<Policy[]>($"[{json}]")![0];
+        var policy = new StoredJson(form).Read<Policy[]>($"[{json}]")![0];
 
         Assert.Equal((Month, "owner"), (policy.Time, policy.Extra.Keys.Single()));
     });
 
     [Fact]
     public void A_removed_member_does_not_change_the_form() => Assert.Equal(
-        Month, new StoredJson(JsonForm.Plain, JsonForm.Plain).Read<Policy>("""{"time":2592000,"removed":1,"extra":{}}""")!.Time);
+        Month, new StoredJson(JsonForm.Plain).Read<Policy>("""{"time":2592000,"removed":1,"extra":{}}""")!.Time);
 
     [Fact]
     public void A_member_is_required_only_in_values_that_were_stored_with_attributes()
     {
-        Assert.All(Forms, static form => Assert.Equal(3, new StoredJson(form, JsonForm.Plain).Read<Grown>("{}")!.Copies));
-        Assert.Throws<JsonException>(static () => new StoredJson(JsonForm.Attributes, JsonForm.Attributes).Read<Grown>("{}"));
+        Assert.Equal(3, new StoredJson(JsonForm.Plain).Read<Grown>("{}")!.Copies);
+        Assert.Throws<JsonException>(static () => new StoredJson(JsonForm.Attributes).Read<Grown>("{}"));
     }
 
     [Fact]
     public void A_value_without_attributes_is_never_marked() =>
-        Assert.Equal("""{"count":1}""", new StoredJson(JsonForm.Attributes, JsonForm.Plain).Write(new { Count = 1 })!.ToJsonString());
+        Assert.Equal("""{"count":1}""", new StoredJson(JsonForm.Plain).Write(new { Count = 1 })!.ToJsonString());
 
     [Theory]
     [InlineData("""["mgrp:json:2","plain",1]""")]
     [InlineData("""["mgrp:json:1","later",1]""")]
     public void An_unknown_marker_is_refused(string json) => Assert.Contains(
         "upgrade mgrp",
-        Assert.Throws<JsonException>(() => new StoredJson(JsonForm.Plain, JsonForm.Plain).Read<int>(json)).Message,
+        Assert.Throws<JsonException>(() => new StoredJson(JsonForm.Plain).Read<int>(json)).Message,
         StringComparison.Ordinal);
 
-    [Theory]
-    [InlineData("plain")]
-    [InlineData("attributes")]
-    public void An_assumed_level_stores_every_member_and_the_derived_type(string recorded)
+    [Fact]
+    public void Every_member_and_the_derived_type_are_stored() => Assert.All(Forms, static form =>
     {
-        var stored = new StoredJson(JsonForm.Plain, JsonForm.Find(recorded)!) { KeepsMembers = true };
+        var stored = new StoredJson(form);
         var ticket = new Ticket("rbd") { Note = "approved" };
         T? StoreAndRead<T>(object value) => stored.Read<T>(stored.Write(value)!.ToJsonString());
 
@@ -71,43 +79,30 @@ public sealed class StoredFormTests
         Assert.Equal(ticket, StoreAndRead<Ticket[]>(new object[] { ticket })![0]);
         Assert.Equal(new Robot("left"), StoreAndRead<Drive>(new Robot("left")));
         Assert.Equal(7, StoreAndRead<Tally>(new Tally { Count = 7 })!.Count);
-    }
-
-    [Fact]
-    public void An_assumed_level_keeps_the_plain_form_where_that_is_complete() => Assert.Equal(
-        """{"time":2592000}""",
-        new StoredJson(JsonForm.Plain, JsonForm.Plain) { KeepsMembers = true }.Write(new Retention(Month))!.ToJsonString());
-
-    [Fact]
-    public void An_assumed_level_reads_a_member_that_was_stored_before_the_type_changed() => Assert.Equal(
-        "approved",
-        new StoredJson(JsonForm.Plain, JsonForm.Plain) { KeepsMembers = true }
-            .Read<Ticket>("""{"pool":"rbd","note":"approved","removed":1}""")!.Note);
+    });
 
     [Theory]
-    [InlineData("plain", """{"pool":"rbd"}""", """{"pool":"rbd"}""")]
-    [InlineData("plain", """{"pool":"rbd","removed":1}""", """{"pool":"rbd"}""")]
-    [InlineData("plain", """["mgrp:json:1","attributes",{"pool":"rbd"}]""", """{"pool":"rbd"}""")]
-    [InlineData("plain", """{"pool":"rbd","note":"old"}""", WrappedTicket)]
-    [InlineData("plain", """{"pool":"rbd","note":"old","removed":1}""", WrappedTicket)]
-    [InlineData("plain", WrappedTicket, WrappedTicket)]
-    [InlineData("attributes", """{"pool":"rbd"}""", """{"pool":"rbd","note":"new"}""")]
-    public void A_recorded_first_level_stores_the_plain_form_unless_the_data_has_more(string recorded, string before, string after)
+    [InlineData("""{"pool":"rbd"}""", null)]
+    [InlineData("""{"pool":"rbd","removed":1}""", null)]
+    [InlineData("""["mgrp:json:1","attributes",{"pool":"rbd"}]""", null)]
+    [InlineData("""{"pool":"rbd","note":"old"}""", "old")]
+    [InlineData("""{"pool":"rbd","note":"old","removed":1}""", "old")]
+    [InlineData(WrappedTicket, "new")]
+    public void A_member_that_the_plain_form_omits_is_read_if_it_was_stored(string json, string? note)
     {
-        var stored = new StoredJson(JsonForm.Plain, JsonForm.Find(recorded)!) { KeepsMembers = true, KeepsPlainValues = true };
+        var stored = new StoredJson(JsonForm.Plain);
 
-        Assert.Equal(after, stored.Write(stored.Read<Ticket>(before)! with { Note = "new" })!.ToJsonString());
+        var ticket = stored.Read<Ticket>(json)!;
+
+        Assert.Equal(new Ticket("rbd") { Note = note }, ticket);
+        Assert.Equal(WrappedTicket, stored.Write(ticket with { Note = "new" })!.ToJsonString());
     }
 
     [Fact]
-    public void A_recorded_first_level_keeps_a_derived_type_that_was_stored()
-    {
-        var stored = new StoredJson(JsonForm.Plain, JsonForm.Plain) { KeepsMembers = true, KeepsPlainValues = true };
+    public void A_derived_type_is_read_if_it_was_stored() =>
+        Assert.Equal(new Robot("left"), new StoredJson(JsonForm.Plain).Read<Drive>("""{"$type":"robot","arm":"left"}"""));
 
-        var drive = stored.Read<Drive>("""{"$type":"robot","arm":"left"}""");
-
-        Assert.Equal(new Robot("left"), stored.Read<Drive>(stored.Write(drive)!.ToJsonString()));
-    }
+    private sealed class Empty : MgrModule;
 
     public sealed record Ticket(string Pool)
     {

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
@@ -16,7 +16,7 @@ public sealed class StoredJsonTests
     [Fact]
     public async Task A_stored_value_is_read_back_unchanged()
     {
-        await using var host = await TestHost.StartAsync<Empty>();
+        await using var host = await FakeModuleHost.StartAsync<Empty>();
         var store = host.Module.Host.Store;
         var entry = new Entry("é\"", ulong.MaxValue, Speed.VeryFast, new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.FromHours(2)), null);
         var state = new State
@@ -49,7 +49,7 @@ public sealed class StoredJsonTests
     [InlineData("""{"pause": {}}""", "TimeSpan. Path: $.pause |")]
     public async Task A_stored_value_of_another_shape_is_reported_with_its_place(string stored, string message)
     {
-        await using var host = await TestHost.StartAsync<Empty>(setup => setup.Store["state"] = stored);
+        await using var host = await FakeModuleHost.StartAsync<Empty>(setup => setup.Store["state"] = stored);
 
         var error = Assert.ThrowsAny<JsonException>(() => host.Module.Host.Store.GetJson<State>("state"));
 
@@ -59,7 +59,7 @@ public sealed class StoredJsonTests
     [Fact]
     public async Task A_derived_type_keeps_its_type_and_its_fields()
     {
-        await using var host = await TestHost.StartAsync<Empty>(setup => setup.Store["unknown"] = """{"$type": "other", "id": 1}""");
+        await using var host = await FakeModuleHost.StartAsync<Empty>(setup => setup.Store["unknown"] = """{"$type": "other", "id": 1}""");
         var store = host.Module.Host.Store;
         var drain = new Drain(1, "node1", new TimeOnly(1, 2, 3));
 
@@ -78,7 +78,7 @@ public sealed class StoredJsonTests
     [InlineData("""{"name":null,"note":"a","undo":[1,2],"newKey":[1]}""", """{"note":"a","name":"none","undo":[1,2],"newKey":[1]}""")]
     public async Task Defaults_and_the_attributes_of_System_Text_Json_apply(string stored, string rewritten)
     {
-        await using var host = await TestHost.StartAsync<Empty>(setup => setup.Store["key"] = stored);
+        await using var host = await FakeModuleHost.StartAsync<Empty>(setup => setup.Store["key"] = stored);
         var store = host.Module.Host.Store;
 
         await store.SetJsonAsync("key", store.GetJson<Annotated>("key"), TestContext.Current.CancellationToken);
@@ -89,7 +89,7 @@ public sealed class StoredJsonTests
     [Fact]
     public async Task A_value_that_contains_itself_is_refused()
     {
-        await using var host = await TestHost.StartAsync<Empty>();
+        await using var host = await FakeModuleHost.StartAsync<Empty>();
         List<object> list = [];
         list.Add(list);
 

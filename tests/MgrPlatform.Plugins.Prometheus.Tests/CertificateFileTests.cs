@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.Plugins.Prometheus.Tests;
 
@@ -57,7 +57,7 @@ public sealed class CertificateFileTests : IDisposable
 
         Assert.Equal("CN=second", await ScrapeAsync(third, null));
 
-        void Configure(TestHostSetup setup) => (setup.Options["crt_file"], setup.Options["key_file"]) = (ServerFile, keyFile);
+        void Configure(FakeHostSetup setup) => (setup.Options["crt_file"], setup.Options["key_file"]) = (ServerFile, keyFile);
 
         async Task<ExporterFixture> ReloadAsync(ExporterFixture previous)
         {
@@ -127,7 +127,7 @@ public sealed class CertificateFileTests : IDisposable
         var logged = Assert.Single(exporter.Host.Log, IsRefusal);
         Assert.Contains("has issued its certificate 'CN=laptop'", logged.Message, StringComparison.Ordinal);
 
-        static bool IsRefusal(TestLogLine line) => line.Message.StartsWith("Refused the client", StringComparison.Ordinal);
+        static bool IsRefusal(LoggedLine line) => line.Message.StartsWith("Refused the client", StringComparison.Ordinal);
     }
 
     [Theory]
@@ -171,7 +171,7 @@ public sealed class CertificateFileTests : IDisposable
     {
         WriteServer("server");
         await File.WriteAllTextAsync(Path.Combine(_folder, "empty.pem"), "", Token);
-        await using var host = await TestHost.StartAsync<PrometheusModule>(setup =>
+        await using var host = await FakeModuleHost.StartAsync<PrometheusModule>(setup =>
         {
             (setup.Options["server_addr"], setup.Options["server_port"]) = ("127.0.0.1", "0");
             setup.Options["crt_file"] = server.Length > 0 ? Path.Combine(_folder, server) : "";

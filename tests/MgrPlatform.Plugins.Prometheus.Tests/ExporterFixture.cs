@@ -1,10 +1,10 @@
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.Plugins.Prometheus.Tests;
 
 /// <summary>The module in a test host with a cluster of two monitors, three OSDs and two pools, and a client for it.</summary>
-internal sealed class ExporterFixture(TestHost<PrometheusModule> host) : IAsyncDisposable
+internal sealed class ExporterFixture(FakeModuleHost<PrometheusModule> host) : IAsyncDisposable
 {
     public const string Monitors = """
         "monmap": {"mons": [{"rank": 0, "name": "a", "public_addr": "10.0.0.1:6789/0"}, {"rank": 1, "name": "b"}]}
@@ -36,13 +36,13 @@ internal sealed class ExporterFixture(TestHost<PrometheusModule> host) : IAsyncD
         ["osd_usage"] = "[[0, 1000, 900, 12, 13, 8]]",
     };
 
-    public TestHost<PrometheusModule> Host => host;
+    public FakeModuleHost<PrometheusModule> Host => host;
 
     public HttpClient Client { get; } = new() { BaseAddress = new Uri(host.PublishedUri!), Timeout = TimeSpan.FromSeconds(30) };
 
-    public static async Task<ExporterFixture> StartAsync(Action<TestHostSetup>? change = null)
+    public static async Task<ExporterFixture> StartAsync(Action<FakeHostSetup>? change = null)
     {
-        var host = await TestHost.StartAsync<PrometheusModule>(setup =>
+        var host = await FakeModuleHost.StartAsync<PrometheusModule>(setup =>
         {
             (setup.Options["server_addr"], setup.Options["server_port"]) = ("127.0.0.1", "0");
             setup.Servers = """[{"hostname": "node1", "services": [{"type": "mgr", "id": "x"}, {"type": "osd", "id": "0"}]}]""";

@@ -1,4 +1,4 @@
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Plugins.Prometheus.Tests;
 

@@ -6,7 +6,7 @@ using System.Text.Json;
 using MgrPlatform.Plugins.Prometheus.Images;
 using MgrPlatform.Plugins.Prometheus.Metrics;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.Plugins.Prometheus.Tests;
 
@@ -197,7 +197,7 @@ public sealed class MetricTests
 
         Assert.StartsWith("Cannot list RBD images", Assert.Single(exporter.Host.Log, IsRefusal).Message, StringComparison.Ordinal);
 
-        static bool IsRefusal(TestLogLine line) => line.Message.Contains("get_rados", StringComparison.Ordinal);
+        static bool IsRefusal(LoggedLine line) => line.Message.Contains("get_rados", StringComparison.Ordinal);
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Constructor)]

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.Plugins.Prometheus.Tests;
 
@@ -34,7 +34,7 @@ public sealed class TlsTests
     [Fact]
     public async Task Without_a_certificate_nothing_is_served_and_a_health_check_gives_the_reason()
     {
-        await using var host = await TestHost.StartAsync<PrometheusModule>(static setup =>
+        await using var host = await FakeModuleHost.StartAsync<PrometheusModule>(static setup =>
         {
             (setup.Options["server_addr"], setup.Options["server_port"]) = ("127.0.0.1", "0");
             AddCephadm(setup, CommandReply.Failure(ErrorCode.Invalid, "no root CA"));
@@ -46,7 +46,7 @@ public sealed class TlsTests
         Assert.Matches("requires TLS.*certificates prometheus' failed: no root CA", host.Health["PROMETHEUS_NOT_LISTENING"].Summary);
     }
 
-    private static void AddCephadm(TestHostSetup setup, CommandReply certificate)
+    private static void AddCephadm(FakeHostSetup setup, CommandReply certificate)
     {
         setup.Documents["mgr_map"] = """{"modules": ["cephadm"]}""";
         setup.AnswerCommand = (_, command) => $"{command["prefix"]}" switch

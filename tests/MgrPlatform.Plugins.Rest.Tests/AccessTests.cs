@@ -4,7 +4,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.Plugins.Rest.Tests;
 
@@ -37,7 +37,7 @@ public sealed class AccessTests
     [Fact]
     public async Task A_key_is_shown_once_and_stored_as_a_hash()
     {
-        TestHostSetup? setup = null;
+        FakeHostSetup? setup = null;
         await using var rest = await RestFixture.StartAsync(options => setup = options, withKey: false);
 
         var created = await rest.Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = "ada" });
@@ -84,7 +84,7 @@ public sealed class AccessTests
     [Fact]
     public async Task The_generated_certificate_is_kept_and_its_key_stays_secret()
     {
-        TestHostSetup? setup = null;
+        FakeHostSetup? setup = null;
         await using var first = await RestFixture.StartAsync(options =>
         {
             options.Options["ssl"] = "true";
@@ -110,7 +110,7 @@ public sealed class AccessTests
     [Fact]
     public async Task An_unreadable_certificate_raises_a_health_check_until_the_option_is_fixed()
     {
-        await using var host = await TestHost.StartAsync<RestModule>(options =>
+        await using var host = await FakeModuleHost.StartAsync<RestModule>(options =>
         {
             options.Options["server_port"] = "0";
             options.Options["crt_file"] = "/nowhere/crt.pem";
@@ -127,7 +127,7 @@ public sealed class AccessTests
     {
         await using var first = await RestFixture.StartAsync();
         var port = new Uri(first.Host.PublishedUri!).Port;
-        await using var second = await TestHost.StartAsync<RestModule>(options =>
+        await using var second = await FakeModuleHost.StartAsync<RestModule>(options =>
         {
             options.Options["server_port"] = port.ToString(System.Globalization.CultureInfo.InvariantCulture);
             options.Options["ssl"] = "false";
@@ -142,7 +142,7 @@ public sealed class AccessTests
     [Fact]
     public async Task Clusters_that_pick_a_port_concurrently_get_different_ones_and_keep_them()
     {
-        var setups = new TestHostSetup[3];
+        var setups = new FakeHostSetup[3];
         var hosts = await Task.WhenAll(setups.Select((_, i) => StartFindingAsync(options => setups[i] = options)));
         int[] ports = [.. hosts.Select(static host => new Uri(host.PublishedUri!).Port)];
         Assert.Equal(3, ports.Distinct().Count());
@@ -164,7 +164,7 @@ public sealed class AccessTests
     {
         await using var first = await RestFixture.StartAsync();
         var port = new Uri(first.Host.PublishedUri!).Port;
-        await using var second = await TestHost.StartAsync<RestModule>(options =>
+        await using var second = await FakeModuleHost.StartAsync<RestModule>(options =>
         {
             options.Options["server_port"] = port.ToString(System.Globalization.CultureInfo.InvariantCulture);
             options.Options["find_port"] = "true";
@@ -181,16 +181,17 @@ public sealed class AccessTests
     [Trait("tier", "slow")]
     public async Task An_address_that_this_host_does_not_have_is_named_in_health()
     {
-        await using var host = await TestHost.StartAsync<RestModule>(static options => options.Options["server_addr"] = "203.0.113.7");
+        await using var host = await FakeModuleHost.StartAsync<RestModule>(
+            static options => options.Options["server_addr"] = "203.0.113.7");
 
         await host.UntilAsync(static host => host.Health.ContainsKey("REST_NOT_LISTENING"));
 
         Assert.Contains("203.0.113.7 port", host.Health["REST_NOT_LISTENING"].Summary, StringComparison.Ordinal);
     }
 
-    private static async Task<TestHost<RestModule>> StartFindingAsync(Action<TestHostSetup> setup)
+    private static async Task<FakeModuleHost<RestModule>> StartFindingAsync(Action<FakeHostSetup> setup)
     {
-        var host = await TestHost.StartAsync<RestModule>(options =>
+        var host = await FakeModuleHost.StartAsync<RestModule>(options =>
         {
             // On 127.0.0.1, the dev clusters of other test projects search the same ports, and take one as soon as it is released.
             options.Options["server_addr"] = "127.0.0.82";

@@ -2,7 +2,8 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.Plugins.Rest.Tests;
 
@@ -61,7 +62,7 @@ public sealed class CertificateTests : IDisposable
     [Fact]
     public async Task A_certificate_file_that_appears_later_is_used()
     {
-        await using var host = await TestHost.StartAsync<RestModule>(setup =>
+        await using var host = await FakeModuleHost.StartAsync<RestModule>(setup =>
             (setup.Time, setup.Options["server_port"], setup.Options["crt_file"]) = (_time, "0", CertificateFile));
         await host.UntilAsync(static host => host.Health.ContainsKey("REST_NOT_LISTENING"));
 
@@ -120,9 +121,9 @@ public sealed class CertificateTests : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static async Task<IDictionary<string, string>> GenerateAsync(Action<TestHostSetup> change)
+    private static async Task<IDictionary<string, string>> GenerateAsync(Action<FakeHostSetup> change)
     {
-        TestHostSetup? used = null;
+        FakeHostSetup? used = null;
         await using var rest = await RestFixture.StartAsync(setup =>
         {
             setup.Options["ssl"] = "true";
@@ -152,7 +153,7 @@ public sealed class CertificateTests : IDisposable
     }
 
     /// <summary>The subjects of the certificates that the server sends.</summary>
-    private static async Task<List<string>> ChainAsync(TestHost<RestModule> host)
+    private static async Task<List<string>> ChainAsync(FakeModuleHost<RestModule> host)
     {
         var uri = new Uri(host.PublishedUri!);
         List<string> subjects = [];

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
 
 namespace MgrPlatform.Plugins.Rest.Tests;
 

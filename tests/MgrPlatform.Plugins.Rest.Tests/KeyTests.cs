@@ -3,7 +3,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 using static MgrPlatform.Plugins.Rest.Tests.RestFixture;
 
 namespace MgrPlatform.Plugins.Rest.Tests;

@@ -6,7 +6,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 using Microsoft.AspNetCore.Http;
 using static MgrPlatform.Plugins.Rest.Tests.RestFixture;
 

@@ -3,7 +3,8 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.Plugins.Rest.Tests;
 
@@ -14,19 +15,19 @@ internal sealed class RestFixture : IAsyncDisposable
 
     private readonly List<HttpClient> _clients = [];
 
-    private RestFixture(TestHost<RestModule> host, HttpClient client)
+    private RestFixture(FakeModuleHost<RestModule> host, HttpClient client)
     {
         Host = host;
         Client = client;
     }
 
-    public TestHost<RestModule> Host { get; }
+    public FakeModuleHost<RestModule> Host { get; }
 
     public HttpClient Client { get; }
 
-    public static async Task<RestFixture> StartAsync(Action<TestHostSetup>? setup = null, bool withKey = true)
+    public static async Task<RestFixture> StartAsync(Action<FakeHostSetup>? setup = null, bool withKey = true)
     {
-        var host = await TestHost.StartAsync<RestModule>(options =>
+        var host = await FakeModuleHost.StartAsync<RestModule>(options =>
         {
             // With a running clock, the module sends 'module ls' every ten seconds, in between the commands that a test expects.
             options.Time = new ManualTimeProvider(DateTimeOffset.UtcNow);

@@ -276,7 +276,7 @@ internal sealed partial class RunnerProcess : IDisposable
 
         var assembly = LoadPlugin(Replies.Text(parameters, "entry"));
         var hasOwnContext = AssemblyLoadContext.GetLoadContext(assembly) != AssemblyLoadContext.Default;
-        _typeScope = hasOwnContext && Replies.Texts(parameters, "rules").Contains("own_application") ? assembly : null;
+        _typeScope = hasOwnContext ? assembly : null;
         using var scope = EnterTypeScope();
         var instance = ModuleInstance.Create(assembly, _connection);
         lock (_beforeInstance)

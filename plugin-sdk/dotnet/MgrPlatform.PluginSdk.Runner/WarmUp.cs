@@ -15,7 +15,7 @@ internal sealed class WarmUp : IHostChannel
     public static async Task RunAsync()
     {
         await using var instance = ModuleInstance.Create(typeof(EmptyModule), new WarmUp(), TimeProvider.System);
-        var parameters = JsonElement.Parse("""{"module": "empty", "rules": [], "options": {}, "store": {}, "cmd": {"prefix": "empty"}}""");
+        var parameters = JsonElement.Parse("""{"module": "empty", "options": {}, "store": {}, "cmd": {"prefix": "empty"}}""");
         foreach (var method in (string[])["initialize", "start", "command"])
         {
             var result = await instance.HandleAsync(method, parameters, CancellationToken.None).ConfigureAwait(false);

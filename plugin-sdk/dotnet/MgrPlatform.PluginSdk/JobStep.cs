@@ -21,7 +21,7 @@ public sealed class JobStep
             ["after_s"] = after?.TotalSeconds,
         };
 
-        // Outside a step, as in a static field, the module's level is not known yet.
+        // Outside a step, as in a static field, the form of the module's stored values is not known yet.
         _state = JobTable.CurrentStates is null ? state : null;
     }
 

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Documents;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Json;
 using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.PluginSdk;
@@ -19,7 +20,7 @@ public sealed class ModuleHost
     private PgStatsReader? _pgStats;
 
     internal ModuleHost(
-        IHostChannel channel, ModuleIdentity identity, ModuleOptions options, ModuleStore store, ModuleRules rules, TimeProvider time)
+        IHostChannel channel, ModuleIdentity identity, ModuleOptions options, ModuleStore store, StoredJson json, TimeProvider time)
     {
         _channel = channel;
         _documents = new DocumentCache(channel, TimeProvider.System);
@@ -29,8 +30,8 @@ public sealed class ModuleHost
         Time = time;
         Health = new ModuleHealth(channel);
         Progress = new ModuleProgress(channel);
-        Jobs = new ModuleJobs(channel, rules.Stored);
-        Rules = rules;
+        Jobs = new ModuleJobs(channel, json);
+        StoredJson = json;
         Sockets = new ListeningSockets(channel);
     }
 
@@ -55,7 +56,7 @@ public sealed class ModuleHost
     /// <summary>The module's jobs.</summary>
     public ModuleJobs Jobs { get; }
 
-    internal ModuleRules Rules { get; }
+    internal StoredJson StoredJson { get; }
 
     internal ListeningSockets Sockets { get; }
 

@@ -9,19 +9,17 @@ namespace MgrPlatform.PluginSdk;
 /// <summary>The HTTP request that a route is handling. A route's method can take it as a parameter.</summary>
 public sealed class RouteRequest
 {
-    private readonly ModuleRules _rules;
     private readonly ConfiguredJson? _json;
 
-    internal RouteRequest(JsonElement message, ModuleRules rules, ConfiguredJson? json)
+    internal RouteRequest(JsonElement message, ConfiguredJson? json)
     {
-        _rules = rules;
         _json = json;
         Method = Replies.Text(message, "method") ?? "";
         Path = Replies.Text(message, "path") ?? "";
         Caller = Replies.Text(message, "caller") ?? "";
         KeyKind = RouteJson.KeyKind(message);
         Parameters = Replies.Pairs(message, "params").ToDictionary(StringComparer.Ordinal);
-        Query = RouteJson.Query(message, ignoresCase: rules.BindsRequests);
+        Query = RouteJson.Query(message);
         Headers = RouteJson.Headers(message);
         Body = Replies.Text(message, "body_base64") is { } encoded
             ? Convert.FromBase64String(encoded)
@@ -54,7 +52,7 @@ public sealed class RouteRequest
 
     /// <summary><see cref="Body"/> as UTF-8 text, without a byte order mark.</summary>
     /// <exception cref="CommandException">The text is invalid. Unless it is caught, the status is 400.</exception>
-    public string Text => _rules.RequiresValidText && !Utf8.IsValid(Body.Span)
+    public string Text => !Utf8.IsValid(Body.Span)
         ? throw new CommandException(ErrorCode.Invalid, "the request's body is not UTF-8")
         : Encoding.UTF8.GetString(Body.Span).TrimStart('\uFEFF');
 
@@ -64,33 +62,25 @@ public sealed class RouteRequest
     /// <typeparam name="T">The type of the body.</typeparam>
     /// <returns>The value, which is never null.</returns>
     /// <exception cref="CommandException">The body is not such a value. Unless it is caught, the response has status 400.</exception>
-    public T ReadJson<T>() => _rules.BindsRequests
-        ? (T)ReadBody(typeof(T), isOptional: false)!
-        : (T)Read(() => _rules.Json.Read<T>(Text), isOptional: false, _rules.Validates)!;
+    public T ReadJson<T>() => (T)ReadBody(typeof(T), isOptional: false)!;
 
     /// <returns>Null if the body is optional, and is empty or null.</returns>
     internal object? ReadBody(Type type, bool isOptional)
     {
-        object? Parse() => Body.IsEmpty
-            ? throw new JsonException("it is empty")
-            : (_json?.Requests ?? RequestJson.Default).Read(Text, type);
-        return isOptional && Body.IsEmpty ? null : Read(Parse, isOptional, validates: true);
-    }
+        if (isOptional && Body.IsEmpty)
+        {
+            return null;
+        }
 
-    private static object? Read(Func<object?> parse, bool isOptional, bool validates)
-    {
         try
         {
-            if (parse() is not { } body)
+            var body = Body.IsEmpty ? throw new JsonException("it is empty") : (_json?.Requests ?? RequestJson.Default).Read(Text, type);
+            if (body is null)
             {
                 return isOptional ? null : throw new JsonException("it is null");
             }
 
-            if (validates)
-            {
-                InputValidation.CheckBody(body);
-            }
-
+            InputValidation.CheckBody(body);
             return body;
         }
         catch (Exception error) when (error is JsonException or NotSupportedException) // The latter if "$type" is missing.

@@ -53,7 +53,7 @@ internal static partial class RouteHeaderRules
             throw new FormatException($"more than {MaxResponseBytes} bytes of headers");
         }
 
-        // A link never fails a response, because released modules can return any.
+        // A link never fails a response, because a module may return any.
         if (links.Length > 0 && size + links.Length <= MaxResponseBytes)
         {
             headers["link"] = links;

@@ -1,5 +1,5 @@
 using MgrPlatform.DevHost;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Dev;
 

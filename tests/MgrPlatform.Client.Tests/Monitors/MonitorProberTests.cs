@@ -5,7 +5,6 @@ using System.Text.Json;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Messenger.Transport;
-using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;
 using Microsoft.Extensions.Logging.Abstractions;
 

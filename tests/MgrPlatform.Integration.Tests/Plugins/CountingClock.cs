@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Integration.Tests.Plugins;
 

@@ -1,6 +1,5 @@
 using MgrPlatform.Integration.Tests.Kit;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Integration.Tests.Plugins;

@@ -4,7 +4,6 @@ using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Sidecar;
-using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.Snapshots;
 using MgrPlatform.TestKit;
 

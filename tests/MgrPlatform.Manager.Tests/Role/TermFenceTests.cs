@@ -3,7 +3,7 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Tests.Simulation;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Primitives;
 

@@ -2,7 +2,7 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Tests.Harness;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Tests.Simulation;

@@ -4,7 +4,6 @@ using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Guards;
-using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
 using MgrPlatform.TestKit.Hosting;

@@ -1,5 +1,5 @@
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,7 +1,6 @@
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
-using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
 using MgrPlatform.TestKit.Hosting;

@@ -1,5 +1,5 @@
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 

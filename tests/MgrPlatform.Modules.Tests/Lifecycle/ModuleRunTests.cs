@@ -10,7 +10,7 @@ using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Sampling;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 

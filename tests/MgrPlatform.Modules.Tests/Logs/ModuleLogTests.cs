@@ -1,5 +1,5 @@
 using MgrPlatform.Modules.Logs;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -10,7 +10,6 @@ using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Schedules;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Tests.Lifecycle;
-using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
 using MgrPlatform.TestKit.Hosting;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Plugins.Diagnose.FileSystems;
 using MgrPlatform.Plugins.Diagnose.Monitors;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.Plugins.Diagnose.Tests.Monitors;
 
@@ -12,7 +12,7 @@ internal sealed class DaemonCluster : TimeProvider
     private static readonly DateTimeOffset Now = new(2026, 12, 30, 9, 0, 0, TimeSpan.Zero);
 
     private readonly Dictionary<string, object> _checks = [];
-    private TestHost<DiagnoseModule>? _host;
+    private FakeModuleHost<DiagnoseModule>? _host;
 
     public Dictionary<string, string> Documents { get; } = new()
     {
@@ -51,7 +51,7 @@ internal sealed class DaemonCluster : TimeProvider
     /// <returns>The ID and the subject of each finding, and then each unexplained check after a question mark.</returns>
     public async Task<string> RunAsync(IAnalysis analysis)
     {
-        await using var host = _host = await TestHost.StartAsync<DiagnoseModule>(setup =>
+        await using var host = _host = await FakeModuleHost.StartAsync<DiagnoseModule>(setup =>
         {
             setup.Time = this;
             setup.AnswerCommand = (_, command) => Replies.TryGetValue($"{command["prefix"]} {command["epoch"]}".TrimEnd(), out var reply)

@@ -1,5 +1,5 @@
 using MgrPlatform.Plugins.Diagnose.Slow;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.Plugins.Diagnose.Tests.Slow;
 
@@ -111,5 +111,5 @@ public sealed class HistoryTests
         await host.UntilAsync(static host => host.Log.Any(static line => line.ToString().Contains("unreadable", StringComparison.Ordinal)));
     }
 
-    private static Task UntilRaisedAsync(TestHost<DiagnoseModule> host) => host.UntilAsync(static host => !host.Health.IsEmpty);
+    private static Task UntilRaisedAsync(FakeModuleHost<DiagnoseModule> host) => host.UntilAsync(static host => !host.Health.IsEmpty);
 }

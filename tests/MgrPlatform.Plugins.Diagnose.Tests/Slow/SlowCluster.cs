@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Plugins.Diagnose.Slow;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.Plugins.Diagnose.Tests.Slow;
 
@@ -52,7 +52,7 @@ internal sealed class SlowCluster(int hosts = 6, int osdsPerHost = 4)
         ["message"] = message,
     });
 
-    public Task<TestHost<DiagnoseModule>> StartAsync(string? stored = null) => TestHost.StartAsync<DiagnoseModule>(setup =>
+    public Task<FakeModuleHost<DiagnoseModule>> StartAsync(string? stored = null) => FakeModuleHost.StartAsync<DiagnoseModule>(setup =>
     {
         setup.Time = new NoWaitTime();
         setup.AnswerCommand = (_, command) => CommandReply.Success(Reply((string)command["prefix"]!));
@@ -73,11 +73,11 @@ internal sealed class SlowCluster(int hosts = 6, int osdsPerHost = 4)
         return await DiagnoseAsync(host);
     }
 
-    public static async Task<JsonElement> DiagnoseAsync(TestHost<DiagnoseModule> host) =>
+    public static async Task<JsonElement> DiagnoseAsync(FakeModuleHost<DiagnoseModule> host) =>
         JsonElement.Parse((await host.CommandAsync("diagnose", new JsonObject { ["analysis"] = "slow" }, "json")).Output);
 
     /// <summary>Adds samples to the history, each with new statistics.</summary>
-    public async Task SampleAsync(TestHost<DiagnoseModule> host, int count)
+    public async Task SampleAsync(FakeModuleHost<DiagnoseModule> host, int count)
     {
         for (var sample = 0; sample < count; sample++)
         {

@@ -17,7 +17,7 @@ internal static class AspNetResult
         using var body = new ReplyBuffer(host.ReplyLimit);
         var context = new DefaultHttpContext
         {
-            RequestServices = json is null ? ResultServices.Of(host.Rules.Json) : new ResultServices(json.Responses),
+            RequestServices = json is null ? ResultServices.Default : new ResultServices(json.Responses),
             RequestAborted = cancellationToken,
             Request = { Method = request.Method },
             Response = { Body = body },
@@ -43,12 +43,9 @@ internal static class AspNetResult
 
     private sealed class ResultServices(JsonOptions json) : IServiceProvider
     {
-        private static readonly ResultServices Plain = Create(JsonForm.Plain);
-        private static readonly ResultServices Attributes = Create(JsonForm.Attributes);
-
         private readonly IOptions<JsonOptions> _json = Options.Create(json);
 
-        public static ResultServices Of(JsonForm form) => form == JsonForm.Plain ? Plain : Attributes;
+        public static ResultServices Default { get; } = CreateDefault();
 
         public object? GetService(Type serviceType) => serviceType switch
         {
@@ -57,15 +54,10 @@ internal static class AspNetResult
             _ => null,
         };
 
-        private static ResultServices Create(JsonForm form)
+        private static ResultServices CreateDefault()
         {
             var json = new JsonOptions();
-            var options = WriteContract.Configure(json.SerializerOptions);
-            if (form == JsonForm.Plain)
-            {
-                options.Converters.Insert(0, WriteContract.PlainConverter);
-            }
-
+            WriteContract.Configure(json.SerializerOptions);
             return new ResultServices(json);
         }
     }

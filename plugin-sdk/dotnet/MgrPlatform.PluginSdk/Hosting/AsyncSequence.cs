@@ -28,8 +28,7 @@ internal static class AsyncSequence
             await foreach (var item in sequence.WithCancellation(cancellationToken).ConfigureAwait(false))
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var value = host.Rules.Json == JsonForm.Plain ? PlainJson.From(item) : (object?)item;
-                JsonSerializer.Serialize(writer, value, WriteContract.Options);
+                JsonSerializer.Serialize<object?>(writer, item, WriteContract.Options);
             }
 
             writer.WriteEndArray();

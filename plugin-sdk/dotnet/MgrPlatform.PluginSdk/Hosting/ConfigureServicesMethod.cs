@@ -12,17 +12,9 @@ internal static class ConfigureServicesMethod
     public static bool Exists(Type module) => module.GetMember(Name, MethodCall.AllMethods).Any(IsCallable);
 
     /// <summary>A method that is not public may be a helper of the module, for example for a web server of its own.</summary>
-    public static string? FindMistake(Type module, bool hasContainer)
-    {
-        if (Exists(module))
-        {
-            return hasContainer ? null : $"{module.Name}.{Name} is not called below level 0.8, because a constructor has no parameters.";
-        }
-
-        return module.GetMember(Name).Length > 0
-            ? $"{module.Name}.{Name} is never called; declare it as 'public static void {Name}(IServiceCollection services)'."
-            : null;
-    }
+    public static string? FindMistake(Type module) => !Exists(module) && module.GetMember(Name).Length > 0
+        ? $"{module.Name}.{Name} is never called; declare it as 'public static void {Name}(IServiceCollection services)'."
+        : null;
 
     private static bool IsCallable(MemberInfo member) =>
         member is MethodInfo { IsStatic: true } method && method.GetParameters() is [{ ParameterType.FullName: Collection }];

@@ -31,7 +31,7 @@ internal sealed class JobTable
 
     public async Task<JsonObject> RunAsync(MgrModule module, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var states = module.Host.Rules.Stored;
+        var states = module.Host.StoredJson;
         States.Value = states;
         var job = new Job(parameters.GetProperty("job"), states);
         if (!_calls.TryGetValue(job.Name, out var calls))

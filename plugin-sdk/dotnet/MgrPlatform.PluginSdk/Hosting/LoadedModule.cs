@@ -38,7 +38,7 @@ internal sealed class LoadedModule
         _options = new OptionTable([Module, .. services?.OptionsSources.Select(static source => source.Prototype) ?? []], errors);
         _schedules = new ScheduleTable(type, _options, errors);
         _jobs = new JobTable(type, errors);
-        _routes = new RouteTable(type, host.Rules, services, errors);
+        _routes = new RouteTable(type, services, errors);
         errors.ThrowIfAny();
         HasServe = Overrides("ServeAsync", typeof(CancellationToken));
         ApplyOptions();
@@ -106,7 +106,7 @@ internal sealed class LoadedModule
             var result = await call.InvokeAsync(Module, null, command, context, cancellationToken).ConfigureAwait(false);
             return result is ResultTables tables
                 ? CommandOutcome.Of(tables)
-                : CommandOutcome.Of(ResultText.Reply(result, context.Format, Host.Rules.Json));
+                : CommandOutcome.Of(ResultText.Reply(result, context.Format));
         }
         catch (CommandException error)
         {
@@ -169,7 +169,7 @@ internal sealed class LoadedModule
         var positional = Replies.Member(parameters, "args") is { ValueKind: JsonValueKind.Array } list ? JsonArray.Create(list) : null;
         var named = Replies.Member(parameters, "kwargs") is { ValueKind: JsonValueKind.Object } map ? JsonObject.Create(map) : null;
         var result = await call.InvokeAsync(Module, positional, named ?? [], null, cancellationToken).ConfigureAwait(false);
-        return Host.Rules.Json.Write(result);
+        return ModuleJson.From(result);
     }
 
     /// <summary>
@@ -187,35 +187,20 @@ internal sealed class LoadedModule
         : Replies.Text(parameters, "inbuf") is { Length: > 0 } text ? Encoding.UTF8.GetBytes(text)
         : ReadOnlyMemory<byte>.Empty;
 
-    /// <summary>A mistake is a warning, which fails <c>check</c>, if the module's level has its rule. Otherwise it is a note.</summary>
+    /// <summary>A warning fails <c>check</c>. Invalid options are only a note, because they are not a mistake in the code.</summary>
     private void AddMistakes(JsonObject declarations)
     {
         var type = Module.GetType();
-        var check = new SignatureCheck(type, _routes, Host.Rules);
-        List<string> warnings = [];
-        List<string> notes = _services?.FindInvalidOptions() is { } problem ? [problem] : [];
-        List<string> unsupported = [.. _services?.Warnings ?? [], .. check.Warnings];
-        List<string> ignored = [.. _services?.Mistakes ?? [], .. _routes.Mistakes, .. check.IgnoredFilters];
-        if (ConfigureServicesMethod.FindMistake(type, hasContainer: _services is not null) is { } mistake)
+        List<string> warnings = [.. _services?.Warnings ?? [], .. new SignatureCheck(type, _routes).Warnings, .. _routes.Mistakes];
+        if (ConfigureServicesMethod.FindMistake(type) is { } mistake)
         {
-            ignored.Add(mistake);
+            warnings.Add(mistake);
         }
 
-        Add(unsupported, Host.Rules.HasStrictChecks, ModuleRules.StrictChecks, "unsupported signatures");
-        Add(ignored, Host.Rules.HasConventions, ModuleRules.CheckedConventions, "ignored conventions");
         declarations["warnings"] = ProtocolJson.From(warnings.Distinct().Take(MaxMessages));
-        if (notes.Count > 0)
+        if (_services?.FindInvalidOptions() is { } problem)
         {
-            declarations["notes"] = ProtocolJson.From(notes.Distinct().Take(MaxMessages));
-        }
-
-        void Add(List<string> mistakes, bool hasRule, string rule, string subject)
-        {
-            (hasRule ? warnings : notes).AddRange(mistakes);
-            if (!hasRule && mistakes.Count > 0)
-            {
-                (declarations["level_uses"] ??= new JsonObject())[rule] = new JsonArray(subject);
-            }
+            declarations["notes"] = new JsonArray(problem);
         }
     }
 
@@ -223,7 +208,7 @@ internal sealed class LoadedModule
         Module.GetType().GetMethod(method, BindingFlags.NonPublic | BindingFlags.Public | BindingFlags.Instance, parameters)
             ?.DeclaringType != typeof(MgrModule);
 
-    /// <summary>A module that was built with an older SDK can have unrelated methods of this name, which override nothing.</summary>
+    /// <summary>A module can have unrelated methods of this name, which override nothing.</summary>
     private bool OverridesMigrateStore() => Module.GetType().GetMethods(BindingFlags.NonPublic | BindingFlags.Instance)
         .Where(static method => method.Name == "MigrateStoreAsync" && method.DeclaringType != typeof(MgrModule))
         .Any(static method => method.GetBaseDefinition().DeclaringType == typeof(MgrModule));

@@ -121,7 +121,7 @@ internal sealed class MethodArgument
 
     public void Validate(object? value, MgrModule module)
     {
-        if (_hasValidation && module.Host.Rules.Validates)
+        if (_hasValidation)
         {
             InputValidation.CheckArgument(value, _parameter, Name, module);
         }

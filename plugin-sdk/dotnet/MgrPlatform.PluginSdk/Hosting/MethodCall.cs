@@ -72,7 +72,7 @@ internal sealed class MethodCall
         var returned = _method.Invoke(_method.IsStatic ? null : module, BindingFlags.DoNotWrapExceptions, null, values, null);
 
         // The task may be a helper's, with a value that the method's signature does not publish.
-        var hasNoResult = _method.ReturnType == typeof(Task) && module.Host.Rules.FollowsDeclaredResults;
+        var hasNoResult = _method.ReturnType == typeof(Task);
         return UnwrapAsync(hasNoResult && returned is Task task ? new ValueTask(task) : returned);
     }
 

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Hosting.Json;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk.Hosting;
@@ -222,9 +223,9 @@ public sealed class ModuleInstance : IAsyncDisposable
             Replies.Text(parameters, "ceph_version") ?? "",
             Replies.Text(parameters, "release") ?? "");
         var options = new ModuleOptions(_channel, identity.Module, identity.MgrId, StoredOption.Read(parameters, "options"));
-        var rules = new ModuleRules(parameters);
-        var store = new ModuleStore(_channel, Replies.Pairs(parameters, "store"), rules.Stored);
-        var host = new ModuleHost(_channel, identity, options, store, rules, _time) { ReplyLimit = _replyLimit.ForBody };
+        var json = StoredJson.Of(parameters);
+        var store = new ModuleStore(_channel, Replies.Pairs(parameters, "store"), json);
+        var host = new ModuleHost(_channel, identity, options, store, json, _time) { ReplyLimit = _replyLimit.ForBody };
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
         var module = Construct(host);
         var loaded = new LoadedModule(module, host, _services, _log.Logger(identity.Module), _channel);
@@ -242,8 +243,7 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     private MgrModule Construct(ModuleHost host)
     {
-        var registersServices = host.Rules.HasConventions && ConfigureServicesMethod.Exists(_type);
-        if (!registersServices && _type.GetConstructor(Type.EmptyTypes) is { } constructor)
+        if (!ConfigureServicesMethod.Exists(_type) && _type.GetConstructor(Type.EmptyTypes) is { } constructor)
         {
             return (MgrModule)constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, null, null);
         }

@@ -15,7 +15,6 @@ internal sealed class ModuleServices : IAsyncDisposable
 
     private readonly Type _type;
     private readonly ServiceProvider _provider;
-    private readonly bool _validatesOnStart;
     private readonly bool _configuresJson;
 
     /// <param name="type">The module's class.</param>
@@ -39,20 +38,16 @@ internal sealed class ModuleServices : IAsyncDisposable
         ((Action<IServiceCollection>?)overrides)?.Invoke(services);
         if (services.Any(static service => service.ServiceType.FullName == "Microsoft.Extensions.Hosting.IHostedService"))
         {
-            Warnings = [$"{type.Name} registers an IHostedService, which is never started; use ServeAsync or a schedule."];
+            Warnings.Add($"{type.Name} registers an IHostedService, which is never started; use ServeAsync or a schedule.");
         }
 
         OptionsSources = [.. services.Select(static service => service.ImplementationInstance).OfType<OptionsSource>().Distinct()];
-        Mistakes = [.. ServiceCheck.FindIgnored(type, services, OptionsSources, host.Rules)];
-        _validatesOnStart = host.Rules.HasConventions;
-        _configuresJson = host.Rules.HasConventions && services.Any(ServiceCheck.ConfiguresJson);
+        Warnings.AddRange(ServiceCheck.FindIgnored(type, services, OptionsSources));
+        _configuresJson = services.Any(ServiceCheck.ConfiguresJson);
         _provider = services.BuildServiceProvider(validateScopes: true);
     }
 
-    public IReadOnlyList<string> Warnings { get; } = [];
-
-    /// <summary>Unlike <see cref="Warnings"/>, these fail <c>check</c> only with <see cref="ModuleRules.HasConventions"/>.</summary>
-    public List<string> Mistakes { get; }
+    public List<string> Warnings { get; } = [];
 
     public List<OptionsSource> OptionsSources { get; }
 
@@ -72,11 +67,7 @@ internal sealed class ModuleServices : IAsyncDisposable
     {
         try
         {
-            if (_validatesOnStart)
-            {
-                _provider.GetService<IStartupValidator>()?.Validate();
-            }
-
+            _provider.GetService<IStartupValidator>()?.Validate();
             return null;
         }
         catch (Exception error) when (error is OptionsValidationException or AggregateException)

@@ -86,7 +86,7 @@ internal static class Replies
         return samples;
     }
 
-    /// <summary>An older manager sends no reason, and a newer one may send another. Exit is the one that must undo nothing.</summary>
+    /// <summary>A newer manager may send another reason. It counts as an exit, for which a module must undo nothing.</summary>
     public static ShutdownReason Reason(JsonElement shutdown) => Text(shutdown, "reason") switch
     {
         "reload" => ShutdownReason.Reload,

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
@@ -15,7 +14,7 @@ internal static class ResultText
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, Indented = true, IndentSize = 4, NewLine = "\n",
     };
 
-    public static CommandReply Reply(object? result, string format, JsonForm form) => result switch
+    public static CommandReply Reply(object? result, string format) => result switch
     {
         null => CommandReply.Success(),
         CommandReply reply => reply,
@@ -23,7 +22,7 @@ internal static class ResultText
         ResultFindings findings => CommandReply.Success() with { Findings = findings },
         string text => CommandReply.Success(text),
         Action<Utf8JsonWriter> write => CommandReply.Success(Written(write, format)),
-        _ => CommandReply.Success(Format(form.Write(result), format)),
+        _ => CommandReply.Success(Format(ModuleJson.From(result), format)),
     };
 
     public static string Written(Action<Utf8JsonWriter> write, string format)

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
@@ -38,7 +37,7 @@ internal static class RouteJson
         new((int)Replies.Integer(result, "status"), Headers(result), Convert.FromBase64String(Replies.Text(result, "body_base64") ?? ""));
 
     /// <summary>The response for what a route's method returned.</summary>
-    public static JsonObject Response(object? returned, JsonForm form)
+    public static JsonObject Response(object? returned)
     {
         var response = returned as RouteResponse ?? new RouteResponse(returned is null ? 204 : 200, returned);
         var (member, body) = response.Body switch
@@ -47,7 +46,7 @@ internal static class RouteJson
             string text => ("body", JsonValue.Create(text)),
             byte[] bytes => ("body_base64", JsonValue.Create(Convert.ToBase64String(bytes))),
             ReadOnlyMemory<byte> bytes => ("body_base64", JsonValue.Create(Convert.ToBase64String(bytes.Span))),
-            var value => ("json", form.Write(value)),
+            var value => ("json", ModuleJson.From(value)),
         };
         var json = new JsonObject { ["status"] = response.Status, ["headers"] = Headers(response.Headers), [member] = body };
         if (response.Body is ResultFindings findings)
@@ -66,9 +65,9 @@ internal static class RouteJson
         return json;
     }
 
-    public static Dictionary<string, string[]> Query(JsonElement message, bool ignoresCase = false)
+    public static Dictionary<string, string[]> Query(JsonElement message)
     {
-        var values = new Dictionary<string, string[]>(ignoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
+        var values = new Dictionary<string, string[]>(StringComparer.OrdinalIgnoreCase);
         if (Replies.Member(message, "query") is { ValueKind: JsonValueKind.Object } query)
         {
             foreach (var parameter in query.EnumerateObject())

@@ -10,12 +10,10 @@ internal sealed class RouteTable
 {
     private readonly Dictionary<string, RouteBinding> _routes = new(StringComparer.Ordinal);
     private readonly JsonArray _declarations = [];
-    private readonly ModuleRules _rules;
     private readonly ModuleServices? _services;
 
-    public RouteTable(Type type, ModuleRules rules, ModuleServices? services, DeclarationErrors errors)
+    public RouteTable(Type type, ModuleServices? services, DeclarationErrors errors)
     {
-        _rules = rules;
         _services = services;
         foreach (var method in type.GetMethods(MethodCall.AllMethods))
         {
@@ -38,7 +36,7 @@ internal sealed class RouteTable
 
     public async Task<JsonObject> HandleAsync(MgrModule module, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var request = new RouteRequest(parameters, _rules, _services?.Json);
+        var request = new RouteRequest(parameters, _services?.Json);
         var name = $"{request.Method} {Replies.Text(parameters, "route")}";
         var route = _routes.GetValueOrDefault(name)
             ?? throw new ModuleCallException(-ErrorCode.NotFound, $"the module has no route '{name}'");
@@ -50,12 +48,12 @@ internal sealed class RouteTable
             object?[] values = [.. route.Parameters.Select(parameter => parameter.Bind(request, module, scope, cancellationToken))];
             var returned = await route.Call.InvokeAsync(module, values).ConfigureAwait(false);
             var response = await ExecuteAsync(returned, request, module.Host, cancellationToken).ConfigureAwait(false);
-            return RouteJson.Response(response, _rules.Json);
+            return RouteJson.Response(response);
         }
         catch (CommandException refused)
         {
             var response = new RouteResponse(StatusOf(refused.Errno), new JsonObject { ["error"] = refused.Message });
-            return RouteJson.Response(response, _rules.Json);
+            return RouteJson.Response(response);
         }
         finally
         {
@@ -96,7 +94,7 @@ internal sealed class RouteTable
         var json = _services?.Json;
         returned = returned switch
         {
-            CommandReply reply when _rules.RoutesTakeCommandResults => OutputOf(reply),
+            CommandReply reply => OutputOf(reply),
             Action<Utf8JsonWriter> write => JsonNode.Parse(ResultText.Written(write, "json")),
             _ => returned,
         };
@@ -114,7 +112,7 @@ internal sealed class RouteTable
     {
         call.RequireAwaitable();
         var method = route.Method.ToUpperInvariant();
-        var binding = new RouteBinding(call, method, route.Path, _rules, _services);
+        var binding = new RouteBinding(call, method, route.Path, _services);
         if (!_routes.TryAdd($"{method} {route.Path}", binding))
         {
             throw call.Invalid($"is a second handler of '{method} {route.Path}'; remove one.");

@@ -17,22 +17,12 @@ internal static class ServiceCheck
     public static bool ConfiguresJson(ServiceDescriptor service) => SubjectOf(service).FullName == ConfiguredJson.OptionsType
         && !(service.ImplementationType is { } type && FrameworkTypes.IsIn(type, "Microsoft.AspNetCore"));
 
-    public static IEnumerable<string> FindIgnored(Type module, IServiceCollection services, List<OptionsSource> sources, ModuleRules rules)
+    public static IEnumerable<string> FindIgnored(Type module, IServiceCollection services, List<OptionsSource> sources)
     {
         if (services.Select(SubjectOf).Where(NeedsPipeline).Select(static type => type.FullName).Distinct().ToList() is [_, ..] names)
         {
             yield return $"{module.Name} registers parts of ASP.NET Core, which its routes do not use: "
                 + $"{string.Join(", ", names.Take(MaxNamed))}; remove them. For JSON, use ConfigureHttpJsonOptions.";
-        }
-
-        if (!rules.HasConventions && services.Any(ConfiguresJson))
-        {
-            yield return $"{module.Name} calls ConfigureHttpJsonOptions, which is ignored below level 0.8.";
-        }
-
-        if (!rules.HasConventions && ValidatesOnStart(services))
-        {
-            yield return $"{module.Name} or one of its libraries calls ValidateOnStart, which is ignored below level 0.8.";
         }
 
         foreach (var source in sources)
@@ -50,12 +40,6 @@ internal static class ServiceCheck
             }
         }
     }
-
-    /// <summary>AddHttpClient also calls ValidateOnStart, to initialize its metrics, but registers nothing to validate.</summary>
-    private static bool ValidatesOnStart(IServiceCollection services) =>
-        services.Any(static service => service.ServiceType == typeof(IStartupValidator))
-        && services.Any(static service =>
-            service.ServiceType.IsGenericType && service.ServiceType.GetGenericTypeDefinition() == typeof(IValidateOptions<>));
 
     /// <summary>The type of the service, or of the options that it configures.</summary>
     private static Type SubjectOf(ServiceDescriptor service) =>

@@ -7,9 +7,7 @@ using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
-/// <summary>
-/// Finds handlers that compile but would give a wrong result. These are warnings, because released modules with them must still load.
-/// </summary>
+/// <summary>Finds handlers that compile but would give a wrong result. Each fails <c>check</c>, but not the load.</summary>
 internal sealed class SignatureCheck
 {
     private const int MaxTypesPerResult = 200; // A generic type can refer to ever larger instances of itself.
@@ -23,12 +21,10 @@ internal sealed class SignatureCheck
     ];
 
     private readonly RouteTable _routes;
-    private readonly ModuleRules _rules;
 
-    public SignatureCheck(Type module, RouteTable routes, ModuleRules rules)
+    public SignatureCheck(Type module, RouteTable routes)
     {
         _routes = routes;
-        _rules = rules;
         try
         {
             Inspect(module);
@@ -40,9 +36,6 @@ internal sealed class SignatureCheck
     }
 
     public List<string> Warnings { get; } = [];
-
-    /// <summary>Attributes that extend ASP.NET Core, or that are inherited. They fail <c>check</c> only from level 0.8.</summary>
-    public List<string> IgnoredFilters { get; } = [];
 
     private void Inspect(Type module)
     {
@@ -58,7 +51,7 @@ internal sealed class SignatureCheck
 
                 if ((FindFilter(method) ?? FindFilter(method.GetBaseDefinition()) ?? FindFilter(module)) is { } filter)
                 {
-                    IgnoredFilters.Add($"{module.Name}.{method.Name} has {filter.Name}, which is ignored; check it in code.");
+                    Warnings.Add($"{module.Name}.{method.Name} has {filter.Name}, which is ignored; check it in code.");
                 }
             }
         }
@@ -72,6 +65,7 @@ internal sealed class SignatureCheck
         }
     }
 
+    /// <summary>Finds an attribute that extends ASP.NET Core, or that is inherited.</summary>
     private static Type? FindFilter(MemberInfo member)
     {
         foreach (var attribute in member.CustomAttributes)
@@ -119,8 +113,6 @@ internal sealed class SignatureCheck
                 type.IsAssignableFrom(typeof(JobStep)) ? null : $"returns {NameOf(type)}, which is ignored; return a JobStep",
             nameof(ModuleCommandAttribute) or nameof(ModuleRouteAttribute) when type == typeof(Action<Utf8JsonWriter>) => null,
             nameof(ModuleRouteAttribute) when type == typeof(RouteResponse) || FrameworkTypes.IsHttpResult(type) => null,
-            nameof(ModuleRouteAttribute) when type == typeof(CommandReply) && !_rules.RoutesTakeCommandResults =>
-                "returns CommandReply, so a failure has status 200; throw a CommandException instead, or use level 0.9",
             _ => FindJsonProblem(AsyncSequence.ItemTypeOf(type) ?? type, []),
         };
     }

@@ -13,7 +13,7 @@ internal static class ModelJson
 
     public static JsonElement GetOptional(this JsonElement json, string name) => json.TryGetProperty(name, out var value) ? value : default;
 
-    /// <summary>An older host refuses the members of a change that it does not know.</summary>
+    /// <summary>The protocol has no null for these members, so every SDK omits those that have their default.</summary>
     public static JsonObject WithoutUnset(this JsonObject change)
     {
         foreach (var (name, value) in change.ToList())

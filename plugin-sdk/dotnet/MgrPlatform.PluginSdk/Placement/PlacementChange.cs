@@ -24,30 +24,15 @@ public sealed class PlacementChange
     /// <summary>By PG ID, acting sets to judge. Their OSDs count as running and as having all data.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<int>> Acting { get; init; } = new Dictionary<string, IReadOnlyList<int>>();
 
-    internal JsonObject ToJson()
+    internal JsonObject ToJson() => new()
     {
-        var json = new JsonObject
-        {
-            ["out"] = Ids(Out),
-            ["reweights"] =
-                new JsonObject(Reweights.Select(static osd => Member(osd.Key.ToString(CultureInfo.InvariantCulture), osd.Value))),
-            ["rules"] = new JsonObject(Rules.Select(static pool => Member(pool.Key, pool.Value))),
-            ["mapped"] = new JsonObject(Mapped.Select(static pg => Member(pg.Key, Ids(pg.Value)))),
-        };
-
-        // Hosts up to 0.7.0 refuse these members, even if they are empty.
-        if (Crush.Count > 0)
-        {
-            json["crush"] = Hosting.ProtocolJson.From(Crush);
-        }
-
-        if (Acting.Count > 0)
-        {
-            json["acting"] = new JsonObject(Acting.Select(static pg => Member(pg.Key, Ids(pg.Value))));
-        }
-
-        return json;
-    }
+        ["crush"] = Hosting.ProtocolJson.From(Crush),
+        ["out"] = Ids(Out),
+        ["reweights"] = new JsonObject(Reweights.Select(static osd => Member(osd.Key.ToString(CultureInfo.InvariantCulture), osd.Value))),
+        ["rules"] = new JsonObject(Rules.Select(static pool => Member(pool.Key, pool.Value))),
+        ["mapped"] = new JsonObject(Mapped.Select(static pg => Member(pg.Key, Ids(pg.Value)))),
+        ["acting"] = new JsonObject(Acting.Select(static pg => Member(pg.Key, Ids(pg.Value)))),
+    };
 
     private static KeyValuePair<string, JsonNode?> Member(string name, JsonNode? value) => new(name, value);
 

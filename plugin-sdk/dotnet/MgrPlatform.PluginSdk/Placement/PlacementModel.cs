@@ -11,7 +11,6 @@ public sealed class PlacementModel
     public const int NoOsd = -1;
 
     private readonly IHostChannel _channel;
-    private readonly (double Nearfull, double Backfillfull, double Full)? _ratios;
 
     internal PlacementModel(IHostChannel channel, JsonElement json)
     {
@@ -23,9 +22,9 @@ public sealed class PlacementModel
         Epoch = json.GetProperty("epoch").GetInt64();
         IsComplete = json.GetProperty("is_complete").GetBoolean();
         StatisticsError = json.TryGetProperty("statistics_error", out var error) ? error.GetString() : null;
-        _ratios = json.TryGetProperty("full_ratio", out var full)
-            ? (json.GetProperty("nearfull_ratio").GetDouble(), json.GetProperty("backfillfull_ratio").GetDouble(), full.GetDouble())
-            : null;
+        NearfullRatio = json.GetProperty("nearfull_ratio").GetDouble();
+        BackfillfullRatio = json.GetProperty("backfillfull_ratio").GetDouble();
+        FullRatio = json.GetProperty("full_ratio").GetDouble();
         Osds = json.GetProperty("osds").GetList(static osd => new PlacementOsd(osd)).ToDictionary(static osd => osd.Id);
         Buckets = buckets.ToDictionary(static bucket => bucket.Name);
         Pools = pools.ToDictionary(static pool => pool.Name);
@@ -42,13 +41,13 @@ public sealed class PlacementModel
     public string? StatisticsError { get; }
 
     /// <summary>The usage, from 0 to 1, at which an OSD causes a health warning.</summary>
-    public double NearfullRatio => Ratios.Nearfull;
+    public double NearfullRatio { get; }
 
     /// <summary>The usage at which an OSD refuses backfill. As in Ceph, it is at least the nearfull ratio.</summary>
-    public double BackfillfullRatio => Ratios.Backfillfull;
+    public double BackfillfullRatio { get; }
 
     /// <summary>The usage at which an OSD blocks writes. As in Ceph, it is at least the backfillfull ratio.</summary>
-    public double FullRatio => Ratios.Full;
+    public double FullRatio { get; }
 
     /// <summary>By ID.</summary>
     public IReadOnlyDictionary<int, PlacementOsd> Osds { get; }
@@ -61,9 +60,6 @@ public sealed class PlacementModel
 
     /// <summary>The PGs of all pools.</summary>
     public IReadOnlyList<PlacementPg> Pgs { get; }
-
-    private (double Nearfull, double Backfillfull, double Full) Ratios =>
-        _ratios ?? throw new NotSupportedException("the full ratios of the placement model need mgrp 0.8 or later");
 
     /// <summary>Has the host simulate a change to this epoch, with the newest statistics. The cluster is not changed.</summary>
     /// <param name="change">What to simulate.</param>

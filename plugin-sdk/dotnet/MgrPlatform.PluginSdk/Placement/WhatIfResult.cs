@@ -16,7 +16,7 @@ public sealed class WhatIfResult
         Mapped = json.GetProperty("mapped").GetMap<IReadOnlyList<int>>(static osds => osds.GetIds());
         DroppedUpmaps = json.GetProperty("dropped_upmaps").GetTexts();
         Refused = json.GetProperty("refused").GetTexts();
-        Inactive = json.TryGetProperty("inactive", out var inactive) ? inactive.GetList(static pg => pg.GetString()!) : [];
+        Inactive = json.GetProperty("inactive").GetList(static pg => pg.GetString()!);
         Commands = json.GetProperty("commands").GetList(static command => JsonObject.Create(command.Clone())!);
     }
 

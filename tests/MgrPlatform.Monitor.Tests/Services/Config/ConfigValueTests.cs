@@ -91,6 +91,18 @@ public sealed class ConfigValueTests
     }
 
     [Fact]
+    public void A_key_with_a_value_over_64_KiB_is_not_stored()
+    {
+        var client = new TestCluster(1).Start().Connect("a");
+        var largest = new string('é', 32 * 1024);
+
+        client.Run("config-key set", "key", "seen", "val", largest);
+        var (code, _, _) = client.Run("config-key set", "key", "seen", "val", largest + "x");
+
+        Assert.Equal((-27, largest), (code, client.Run("config-key get", "key", "seen").Output));
+    }
+
+    [Fact]
     public void A_config_target_with_an_empty_mask_is_refused()
     {
         var client = new TestCluster(1).Start().Connect("a");

@@ -8,7 +8,7 @@ namespace MgrPlatform.PluginSdk.Hosting.Json;
 
 /// <summary>
 /// Reads a type with its longest constructor where the serializer would not: a tuple, a struct, a class with several constructors, or
-/// one whose parameters differ from its properties. Released modules store such types without a JsonConstructor attribute.
+/// one whose parameters differ from its properties. Modules store such types without a JsonConstructor attribute.
 /// </summary>
 internal sealed class ConstructorConverter(bool usesModuleConverters) : JsonConverterFactory
 {

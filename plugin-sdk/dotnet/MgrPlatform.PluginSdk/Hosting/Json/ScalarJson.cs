@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.PluginSdk.Hosting.Json;
 
-/// <summary>The JSON form of simple values. Stored data and the output of released modules depend on it.</summary>
+/// <summary>The JSON form of simple values. Stored data and modules' replies depend on it.</summary>
 internal static class ScalarJson
 {
     private static CultureInfo Invariant => CultureInfo.InvariantCulture;

@@ -8,13 +8,10 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace MgrPlatform.PluginSdk.Hosting.Json;
 
-/// <summary>Configures the serializer to write what released modules write: snake_case, and each value by its run-time type.</summary>
+/// <summary>Configures the serializer for replies and stored values: snake_case, and each value by its run-time type.</summary>
 internal static class WriteContract
 {
     public static JsonSerializerOptions Options { get; } = Configure(new JsonSerializerOptions());
-
-    /// <summary>Writes a module's own types in the plain form, inside a value that needs the serializer, such as an IResult's.</summary>
-    public static JsonConverter PlainConverter => new PlainWriter();
 
     public static JsonSerializerOptions Configure(JsonSerializerOptions options)
     {
@@ -68,15 +65,6 @@ internal static class WriteContract
     {
         public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
             JsonSerializer.Serialize(writer, value, options);
-    }
-
-    private sealed class PlainWriter : Writer
-    {
-        public override bool CanConvert(Type typeToConvert) =>
-            !FrameworkTypes.IsIn(typeToConvert, "System") && !FrameworkTypes.IsIn(typeToConvert, "Microsoft.AspNetCore");
-
-        public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
-            PlainJson.From(value)!.WriteTo(writer);
     }
 
     private sealed class NodeWriter : Writer

@@ -4,12 +4,12 @@ namespace MgrPlatform.PluginSdk.Hosting.Requests;
 internal sealed class RouteBinding
 {
     /// <exception cref="ModuleCallException">No request could give a parameter its value.</exception>
-    public RouteBinding(MethodCall call, string method, string path, ModuleRules rules, ModuleServices? services)
+    public RouteBinding(MethodCall call, string method, string path, ModuleServices? services)
     {
         Call = call;
         ExpectsBody = method is not ("GET" or "DELETE");
         PathNames = [.. path.Split('/').Where(static segment => segment is ['{', .., '}']).Select(static segment => segment[1..^1])];
-        Parameters = [.. call.Arguments.Select(argument => new RouteParameter(argument, this, rules, services))];
+        Parameters = [.. call.Arguments.Select(argument => new RouteParameter(argument, this, services))];
         foreach (var parameter in Parameters)
         {
             if (FindProblem(parameter, services) is { } problem)
@@ -53,7 +53,7 @@ internal sealed class RouteBinding
         if (ExpectsBody && !readsRequest && Body is null && inferred.Find(static one => one.Argument.IsList) is { } list)
         {
             yield return $"{Call.Name} reads the list '{list.Name}' from the query, and ignores the body; "
-                + "choose with [FromQuery] or [FromBody], which apply from level 0.8.";
+                + "choose with [FromQuery] or [FromBody].";
         }
 
         if (queried.Find(one => queried.Exists(other => one.Name != other.Name && Spelling.Matches(one.Name, other.Name))) is { } twice)

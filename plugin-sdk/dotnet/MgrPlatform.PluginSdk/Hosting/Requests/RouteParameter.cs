@@ -5,14 +5,10 @@ namespace MgrPlatform.PluginSdk.Hosting.Requests;
 /// <summary>One parameter of a route's method: which part of a request it takes, and its value for a request.</summary>
 internal sealed class RouteParameter
 {
-    /// <summary>False for a parameter that keeps the binding of level 0.7: exact names, and no binding attributes.</summary>
-    private readonly bool _bindsLikeAspNet;
-
     /// <param name="argument">The parameter.</param>
     /// <param name="route">Its route.</param>
-    /// <param name="rules">The module's rules.</param>
     /// <param name="services">The module's container, if it has one.</param>
-    public RouteParameter(MethodArgument argument, RouteBinding route, ModuleRules rules, ModuleServices? services)
+    public RouteParameter(MethodArgument argument, RouteBinding route, ModuleServices? services)
     {
         Argument = argument;
         Name = argument.Name;
@@ -21,10 +17,8 @@ internal sealed class RouteParameter
             return;
         }
 
-        // Earlier releases refused the other types, so no module depends on how they are bound.
-        _bindsLikeAspNet = rules.BindsRequests || !argument.CanBeText;
         argument.Parser = argument.CanBeText ? null : TextParsers.Find(argument.ScalarType);
-        Attribute = _bindsLikeAspNet ? BindingAttributes.Find(argument.Parameter) : null;
+        Attribute = BindingAttributes.Find(argument.Parameter);
         var givenName = BindingAttributes.Read(Attribute, "Name") as string;
         Name = givenName ?? Name;
         var segment = FindSegment(route.PathNames, Name) ?? FindSegment(route.PathNames, givenName ?? argument.ParameterName);
@@ -70,8 +64,8 @@ internal sealed class RouteParameter
         }
     }
 
-    private string? FindSegment(List<string> names, string name) =>
-        names.Contains(name) ? name : names.Find(other => _bindsLikeAspNet && Spelling.Matches(name, other));
+    private static string? FindSegment(List<string> names, string name) =>
+        names.Contains(name) ? name : names.Find(other => Spelling.Matches(name, other));
 
     private ParameterSource InferSource(RouteBinding route, bool isInPath, ModuleServices? services)
     {
@@ -90,8 +84,8 @@ internal sealed class RouteParameter
     {
         [] => null,
         var values when Argument.IsList => ProtocolJson.From(values),
-        [_, _, ..] when _bindsLikeAspNet => throw new CommandException(ErrorCode.Invalid, $"{Name} is given more than once"),
-        [var first, ..] => JsonValue.Create(first),
+        [_, _, ..] => throw new CommandException(ErrorCode.Invalid, $"{Name} is given more than once"),
+        [var only] => JsonValue.Create(only),
     };
 
     private string[] FindValues(RouteRequest request) => Source switch
@@ -99,9 +93,8 @@ internal sealed class RouteParameter
         ParameterSource.Path when request.Parameters.TryGetValue(Name, out var segment) => [segment],
         ParameterSource.Header when request.Headers.TryGetValue(Name, out var header) =>
             Argument.IsList ? header.Split(',', StringSplitOptions.TrimEntries) : [header],
-        ParameterSource.Query when _bindsLikeAspNet =>
+        ParameterSource.Query =>
             [.. request.Query.Where(pair => Spelling.Matches(pair.Key, Name)).SelectMany(static pair => pair.Value)],
-        ParameterSource.Query => request.Query.GetValueOrDefault(Name, []),
         _ => [],
     };
 }

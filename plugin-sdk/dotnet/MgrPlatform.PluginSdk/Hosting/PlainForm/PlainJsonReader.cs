@@ -5,10 +5,11 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using MgrPlatform.PluginSdk.Hosting.Json;
 
-namespace MgrPlatform.PluginSdk.Hosting.Json;
+namespace MgrPlatform.PluginSdk.Hosting.PlainForm;
 
-/// <summary>Reads what <see cref="PlainJson"/> writes, and avoids JsonSerializer for the same reason.</summary>
+/// <summary>Reads <see cref="JsonForm.Plain"/>. It uses reflection, because JsonSerializer would apply its attributes.</summary>
 internal sealed class PlainJsonReader
 {
     private readonly NullabilityInfoContext _nullability = new();

@@ -1,4 +1,4 @@
-namespace MgrPlatform.PluginSdk.Testing;
+namespace MgrPlatform.TestKit;
 
 /// <summary>A clock that moves only when the test moves it. Timers fire on the thread that calls <see cref="Advance"/>.</summary>
 public sealed class ManualTimeProvider : TimeProvider

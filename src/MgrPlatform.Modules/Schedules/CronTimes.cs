@@ -2,7 +2,7 @@ using System.Security;
 using System.Text.RegularExpressions;
 using Cronos;
 
-namespace MgrPlatform;
+namespace MgrPlatform.Modules.Schedules;
 
 /// <summary>The times of a cron expression (plugin-sdk/protocol/cron-cases.json).</summary>
 internal sealed partial class CronTimes

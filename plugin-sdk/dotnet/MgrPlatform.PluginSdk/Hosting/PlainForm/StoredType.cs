@@ -2,10 +2,11 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using MgrPlatform.PluginSdk.Hosting.Json;
 
-namespace MgrPlatform.PluginSdk.Hosting.Json;
+namespace MgrPlatform.PluginSdk.Hosting.PlainForm;
 
-/// <summary>Finds the attributes, in a type and in the types of its members, that make its two JSON forms differ.</summary>
+/// <summary>Finds the attributes of a type and its members that make its JSON depend on the <see cref="JsonForm"/>.</summary>
 internal sealed class StoredType
 {
     private const int MaxTypes = 500; // A generic type can refer to ever larger instances of itself.
@@ -33,9 +34,6 @@ internal sealed class StoredType
 
     public bool DependsOnForm { get; private set; }
 
-    /// <summary>The plain form drops a member or the derived type, or cannot see what a converter would write.</summary>
-    public bool IsIncompleteIfPlain { get; private set; }
-
     /// <summary>A member or an item is an <c>object</c>, whose attributes are not known.</summary>
     public bool HasUntypedParts { get; }
 
@@ -53,14 +51,6 @@ internal sealed class StoredType
     private static bool IsIgnoredByPlainForm(JsonAttribute attribute) =>
         attribute is not (JsonPropertyNameAttribute or JsonIgnoreAttribute { Condition: JsonIgnoreCondition.Always });
 
-    private static bool NeedsAttributes(MemberInfo member, JsonAttribute attribute) => attribute is JsonConverterAttribute
-        ? !IsSimple((member as PropertyInfo)?.PropertyType ?? member as Type ?? typeof(int))
-        : attribute is JsonIgnoreAttribute { Condition: not JsonIgnoreCondition.Always } or JsonIncludeAttribute
-            or JsonDerivedTypeAttribute;
-
-    private static bool IsSimple(Type type) =>
-        type.IsEnum || (type.IsValueType && FrameworkTypes.IsIn(type, "System")) || type == typeof(string);
-
     /// <returns>The types that it consists of.</returns>
     private List<Type> Inspect(Type type)
     {
@@ -73,7 +63,6 @@ internal sealed class StoredType
         foreach (var member in type.GetMembers(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance).Append(type))
         {
             DependsOnForm |= member.GetCustomAttributes<JsonAttribute>().Any(IsIgnoredByPlainForm);
-            IsIncompleteIfPlain |= member.GetCustomAttributes<JsonAttribute>().Any(attribute => NeedsAttributes(member, attribute));
             if (member is PropertyInfo { GetMethod.IsPublic: true } property && !InheritedAttributes.IsIgnored(property))
             {
                 parts.Add(property.PropertyType);

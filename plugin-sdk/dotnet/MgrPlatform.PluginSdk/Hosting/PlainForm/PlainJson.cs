@@ -5,25 +5,25 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using MgrPlatform.PluginSdk.Hosting.Json;
 
-namespace MgrPlatform.PluginSdk.Hosting.Json;
+namespace MgrPlatform.PluginSdk.Hosting.PlainForm;
 
 /// <summary>
-/// Writes <see cref="JsonForm.Plain"/>. JsonSerializer cannot be made to ignore all its attributes, so this uses reflection. Installed
-/// modules depend on every detail of the output.
+/// Reproduces <see cref="JsonForm.Plain"/>, so that a reading can be compared with the stored text. Its output is never stored.
+/// JsonSerializer cannot be made to ignore all its attributes, so this uses reflection.
 /// </summary>
 internal static class PlainJson
 {
     private const int MaxDepth = 64;
 
-    /// <remarks><paramref name="onObject"/> gets the type of each object in the value.</remarks>
-    public static JsonNode? From(object? value, Action<Type>? onObject = null) => From(value, 0, onObject);
+    public static JsonNode? From(object? value) => From(value, 0);
 
-    private static JsonNode? From(object? value, int depth, Action<Type>? onObject)
+    private static JsonNode? From(object? value, int depth)
     {
         if (depth > MaxDepth)
         {
-            throw new InvalidOperationException($"the result is nested deeper than {MaxDepth} levels; does an object contain itself?");
+            throw new InvalidOperationException($"the value is nested deeper than {MaxDepth} levels; does an object contain itself?");
         }
 
         return value switch
@@ -34,7 +34,7 @@ internal static class PlainJson
             JsonElement { ValueKind: JsonValueKind.Object } element => JsonObject.Create(element),
             JsonElement { ValueKind: JsonValueKind.Array } element => JsonArray.Create(element),
             JsonElement element => JsonValue.Create(element),
-            JsonDocument document => From(document.RootElement, depth, onObject),
+            JsonDocument document => From(document.RootElement, depth),
             char or Version or DateOnly => JsonValue.Create(Convert.ToString(value, CultureInfo.InvariantCulture)),
             byte or sbyte or short or ushort => JsonValue.Create(Convert.ToInt32(value, CultureInfo.InvariantCulture)),
             decimal number => JsonValue.Create(number),
@@ -42,24 +42,24 @@ internal static class PlainJson
             byte[] bytes => JsonValue.Create(Convert.ToBase64String(bytes)),
             ResultTable table => ResultTable.ToObjects(table.ToJson()),
             ResultTables tables => tables.ToObjects(),
-            IDictionary map => FromMap(map, depth, onObject),
-            IEnumerable list => FromList(list, depth, onObject),
-            _ => FromObject(value, depth, onObject),
+            IDictionary map => FromMap(map, depth),
+            IEnumerable list => FromList(list, depth),
+            _ => FromObject(value, depth),
         };
     }
 
-    private static JsonObject FromMap(IDictionary map, int depth, Action<Type>? onObject)
+    private static JsonObject FromMap(IDictionary map, int depth)
     {
         var result = new JsonObject();
         foreach (DictionaryEntry pair in map)
         {
-            result[Key(pair.Key)] = From(pair.Value, depth + 1, onObject);
+            result[Key(pair.Key)] = From(pair.Value, depth + 1);
         }
 
         return result;
     }
 
-    private static JsonNode FromList(IEnumerable list, int depth, Action<Type>? onObject)
+    private static JsonNode FromList(IEnumerable list, int depth)
     {
         // A read-only dictionary is a list of pairs too, and means a map.
         var pairType = list.GetType().GetInterfaces()
@@ -71,7 +71,7 @@ internal static class PlainJson
             var items = new JsonArray();
             foreach (var item in list)
             {
-                items.Add(From(item, depth + 1, onObject));
+                items.Add(From(item, depth + 1));
             }
 
             return items;
@@ -82,15 +82,14 @@ internal static class PlainJson
         var map = new JsonObject();
         foreach (var pair in list)
         {
-            map[Key(key.GetValue(pair))] = From(value.GetValue(pair), depth + 1, onObject);
+            map[Key(key.GetValue(pair))] = From(value.GetValue(pair), depth + 1);
         }
 
         return map;
     }
 
-    private static JsonObject FromObject(object value, int depth, Action<Type>? onObject)
+    private static JsonObject FromObject(object value, int depth)
     {
-        onObject?.Invoke(value.GetType());
         var result = new JsonObject();
         foreach (var property in value.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance))
         {
@@ -100,7 +99,7 @@ internal static class PlainJson
                 continue;
             }
 
-            result[InheritedAttributes.NameOf(property)] = From(property.GetValue(value), depth + 1, onObject);
+            result[InheritedAttributes.NameOf(property)] = From(property.GetValue(value), depth + 1);
         }
 
         // A value tuple has fields instead of properties, and would be stored as an empty object.
@@ -108,7 +107,7 @@ internal static class PlainJson
         {
             foreach (var field in value.GetType().GetFields(BindingFlags.Public | BindingFlags.Instance))
             {
-                result[SnakeCase.Of(field.Name)] = From(field.GetValue(value), depth + 1, onObject);
+                result[SnakeCase.Of(field.Name)] = From(field.GetValue(value), depth + 1);
             }
         }
 

@@ -1,0 +1,3 @@
+namespace MgrPlatform.TestKit.Sdk;
+
+public sealed record LoggedLine(string Level, string Name, string Message);
