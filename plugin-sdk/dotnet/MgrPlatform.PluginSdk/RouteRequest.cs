@@ -54,7 +54,7 @@ public sealed class RouteRequest
     /// <exception cref="CommandException">The text is invalid. Unless it is caught, the status is 400.</exception>
     public string Text => !Utf8.IsValid(Body.Span)
         ? throw new CommandException(ErrorCode.Invalid, "the request's body is not UTF-8")
-        : Encoding.UTF8.GetString(Body.Span).TrimStart('\uFEFF');
+        : new StreamReader(new MemoryStream(Body.ToArray())).ReadToEnd();
 
     /// <summary>
     /// Reads the body as JSON, like a parameter of that type, and applies the validation attributes.

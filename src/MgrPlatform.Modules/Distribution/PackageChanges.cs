@@ -174,7 +174,8 @@ internal sealed partial class PackageChanges(
                 await StoreVersionRecord.Records.PutAsync(env.Backend, module, data.Data.Record.Value, cancellationToken);
             }
 
-            var undo = new PackageChange(working, old, new DataOrder(DataOrder.Kind.Return), oldOptions);
+            var restored = old is null ? null : old with { Requests = change.Wanted.Requests };
+            var undo = new PackageChange(working, restored, new DataOrder(DataOrder.Kind.Return), oldOptions);
             refusal = (await CommitAsync(undo, cancellationToken)).Data.Refusal is null
                 ? NotLoaded(module, wanted.Version, "the previous version was restored and reloaded", problem)
                 : null;

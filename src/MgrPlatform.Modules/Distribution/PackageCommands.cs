@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
@@ -131,6 +133,13 @@ internal sealed class PackageCommands(
         return PackageIndex.Parse(file.ToArray());
     }
 
+    /// <summary>It has more than the command's ID, because another cluster that gets these records gives out the same IDs.</summary>
+    private string? KeyOf(CommandRequest request)
+    {
+        var text = $"{env.Backend.Identity.Fsid} {request.Id} {request.Prefix} {request.Input.Length}";
+        return request.Id is null ? null : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8);
+    }
+
     private async Task<CommandResult> ChangeAndAuditAsync(CommandRequest request, ClientWatch client, CancellationToken cancellationToken)
     {
         using var held = mirror.Hold();
@@ -139,11 +148,11 @@ internal sealed class PackageCommands(
             "module install" or "module upgrade" =>
                 await installer.InstallAsync(await OrderAsync(request, client.Token), client, cancellationToken),
             "module rollback" => await rollback.RollBackAsync(
-                Text(request, "module")!, Text(request, "from"), AdminFlag(request, "grant"), ReadDataOrder(request), client,
-                cancellationToken),
+                Text(request, "module")!, Text(request, "from"), AdminFlag(request, "grant"), ReadDataOrder(request), KeyOf(request),
+                client, cancellationToken),
             "module import" => await transfer.ImportAsync(
                 Text(request, "module")!, request.Input, request.Id, Flag(request, "no_data_copy"), client, cancellationToken),
-            "module remove" => await RemoveAsync(Text(request, "module")!, AdminFlag(request, "force"), client, cancellationToken),
+            "module remove" => await RemoveAsync(request, client, cancellationToken),
             "module index set" => new(await SetIndexAsync(PackageLocation.Parse(Text(request, "location")!), client, cancellationToken)),
             "module index rm" => new(await RemoveIndexAsync(cancellationToken)),
             _ => new PackageOutcome(await ChangeTrustAsync(request, client, cancellationToken)),
@@ -155,9 +164,10 @@ internal sealed class PackageCommands(
             : CommandResult.Success(outcome.ToText(), outcome.Note);
     }
 
-    private async Task<PackageOutcome> RemoveAsync(string module, bool isForced, ClientWatch client, CancellationToken cancellationToken)
+    private async Task<PackageOutcome> RemoveAsync(CommandRequest request, ClientWatch client, CancellationToken cancellationToken)
     {
-        var outcome = new PackageOutcome(await installer.RemoveAsync(module, isForced, client, cancellationToken));
+        var (module, isForced) = (Text(request, "module")!, AdminFlag(request, "force"));
+        var outcome = new PackageOutcome(await installer.RemoveAsync(module, isForced, KeyOf(request), client, cancellationToken));
 
         // A plugin directory of the same name takes the package's place.
         return modules.Find(module)?.Plugin is null && modules.WarnOfDependents(module, env.Backend.EnabledModules) is { } warning
@@ -255,6 +265,7 @@ internal sealed class PackageCommands(
             isUpgrade,
             Enables: !isUpgrade && !Flag(request, "no_enable"))
         {
+            Request = KeyOf(request),
             Version = named?.ElementAtOrDefault(1),
             Grants = AdminFlag(request, "grant"),
             Data = ReadDataOrder(request),

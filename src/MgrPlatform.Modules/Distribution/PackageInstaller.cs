@@ -103,7 +103,8 @@ internal sealed class PackageInstaller(
             HasData: replaced is { Problem: null } || env.Backend.Store.Below(StoreKey.PrefixOf(contents.Name)).Any());
     }
 
-    public async Task<string> RemoveAsync(string module, bool isForced, ClientWatch client, CancellationToken cancellationToken)
+    public async Task<string> RemoveAsync(
+        string module, bool isForced, string? request, ClientWatch client, CancellationToken cancellationToken)
     {
         using var locked = await locks.LockAsync(module, client.Token);
         await planner.RequireWholeDataAsync(module, client.Token);
@@ -123,7 +124,17 @@ internal sealed class PackageInstaller(
                 $"{module} is loaded from the folder {folder}, not a package; stop it with 'ceph mgr module disable {module}'");
         }
 
+        if (records.HasRun(module, request))
+        {
+            return $"{module} was already removed by this command, and another command has since installed it again";
+        }
+
         client.ThrowIfGone();
+        if (records.RequestsAfter(module, request) is { } requests)
+        {
+            await PackageRecords.Removals.PutAsync(env.Backend, module, new(RemovedPackage.CurrentFormat, requests), cancellationToken);
+        }
+
         try
         {
             if (folder is null)
@@ -269,10 +280,24 @@ internal sealed class PackageInstaller(
 
         // Read again: the module and the trusted keys may have changed during the download.
         var records = await store.ReadAsync(client.Token);
-        var signed = changes.Admit(records, sha256);
         var (module, old) = (contents.Name, records.Find(contents.Name));
+        var isResent = records.HasRun(module, order.Request);
+        if (isResent && old?.Current.Sha256 != sha256)
+        {
+            var present = old is null ? "has since been removed" : $"has since changed to {old.Current.Version}";
+            throw new CommandException(
+                Errno.Stale, $"this command was resent after a failover, and was not repeated: it had run, and {module} {present}");
+        }
+
+        var signed = changes.Admit(records, sha256);
         var isSame = old?.Current.Version == contents.Version; // The review refuses other code of the same version.
         var review = Review(order, contents, sha256, records);
+        if (isResent && old is { Watch: not null, Previous: { } replaced })
+        {
+            // The upgrade is in force, so only its watch may decide the result.
+            return (new PackageOutcome($"{module} {contents.Version}{signed} has replaced {replaced.Version}", review.Difference), old);
+        }
+
         review.Enforce(order.Grants);
         var signatureWarnings = isSame ? FindLostSignature(module, old!.Current, sha256) : [];
         var plugin = changes.PluginOf(module, sha256);
@@ -299,6 +324,7 @@ internal sealed class PackageInstaller(
                     ? null
                     : options.ToDictionary(static option => option.Key, static option => Installation.Abridge(option.Value)),
             };
+        wanted = wanted with { Requests = records.RequestsAfter(module, order.Request) };
         var change = new PackageChange(plugin, wanted, order.Data, options);
         var data = await (order.Observes
             ? changes.ChangeObservedAsync(change, old, cancellationToken)

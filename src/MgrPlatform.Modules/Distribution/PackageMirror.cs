@@ -39,6 +39,7 @@ internal sealed partial class PackageMirror(
         registry.FollowPackages = Follow;
         registry.FindPackageVeto = FindVeto;
         registry.Records.Add(PackageRecords.Installations);
+        registry.Records.Add(PackageRecords.Removals);
         registry.AddStep("packages", () => Sweep(modules.All.SelectMany(static agent => agent.Runs.Folders)));
         registry.BeforeDrain.Add(WhenIdleAsync);
     }

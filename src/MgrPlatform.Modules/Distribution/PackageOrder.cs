@@ -4,6 +4,9 @@ namespace MgrPlatform.Modules.Distribution;
 /// <param name="Module">The module that the package must contain; null for any.</param>
 internal sealed record PackageOrder(string? Module, ReadOnlyMemory<byte> Input, Uri? Url, string? Sha256, bool IsUpgrade, bool Enables)
 {
+    /// <summary>See <see cref="Packages.Installation.Requests"/>. Null if the client never resends the command.</summary>
+    public string? Request { get; init; }
+
     /// <summary>The version that it must have; null for any.</summary>
     public string? Version { get; init; }
 

@@ -14,7 +14,8 @@ internal sealed class PackageRollback(
 {
     /// <param name="from">The version to undo; null for the one that is installed.</param>
     public async Task<PackageOutcome> RollBackAsync(
-        string module, string? from, bool isGranted, DataOrder order, ClientWatch client, CancellationToken cancellationToken)
+        string module, string? from, bool isGranted, DataOrder order, string? request, ClientWatch client,
+        CancellationToken cancellationToken)
     {
         // An automatic rollback is committed long before the failed upgrade returns. Until then, the sender still means that upgrade.
         var watched = watch.FindVersion(module);
@@ -38,6 +39,13 @@ internal sealed class PackageRollback(
             await changes.RecordJsonFormAsync(module, client.Token);
             var records = await store.ReadAsync(client.Token);
             var old = records.Find(module) ?? throw PackageInstaller.NotInstalled(module);
+            if (records.HasRun(module, request))
+            {
+                return old.RolledBackFrom is { } last && old.Requests![0] == request
+                    ? await RepeatAsync(module, old, last, order, cancellationToken)
+                    : new PackageOutcome($"{module} was already rolled back by this command, and now has version {old.Current.Version}");
+            }
+
             from = PackageVersion.AreSame(from, old.Current.Version) ? shown : from; // An undone version can be installed again.
             if (!PackageVersion.AreSame(from, old.Current.Version) || old.Previous is not { } previous)
             {
@@ -66,7 +74,11 @@ internal sealed class PackageRollback(
             await changes.TryAsync(plugin, order, Allowed(options, isGranted), client.Token);
             options = await planner.ReadRollbackOptionsAsync(module, old, client.Token); // That load can take long.
             client.ThrowIfGone();
-            var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true) { RolledBackFrom = old.Current.Version };
+            var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true)
+            {
+                RolledBackFrom = old.Current.Version,
+                Requests = records.RequestsAfter(module, request),
+            };
             change = new PackageChange(plugin, wanted, order, Allowed(options, isGranted));
             var kept = old.PreviousOptions?.Keys.Except(options.Keys).ToList();
             var data = await changes.ChangeAsync(change, old, cancellationToken);

@@ -263,6 +263,7 @@ internal sealed partial class UpgradeWatch(
                 PreviousOptions = entry.Watch.OlderOptions,
                 Options = entry.Watch.OlderValues,
                 RolledBackFrom = entry.Version,
+                Requests = record.Requests,
             };
             var options = await planner.ReadRollbackOptionsAsync(module, record, stopping);
             var change = new PackageChange(plugin, restored, new(DataOrder.Kind.Watch), options);

@@ -32,6 +32,9 @@ internal sealed record Installation(
     /// <summary>The version that the last change has undone, if that was a manual or an automatic rollback.</summary>
     public string? RolledBackFrom { get; init; }
 
+    /// <summary>The keys of the last commands that changed the module's package, newest first, so that a resent one runs once.</summary>
+    public string[]? Requests { get; init; }
+
     [JsonIgnore]
     public IEnumerable<StoredPackage> Packages => new[] { Current, Previous, Watch?.Older }.OfType<StoredPackage>();
 

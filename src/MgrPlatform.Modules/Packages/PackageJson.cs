@@ -16,6 +16,7 @@ namespace MgrPlatform.Modules.Packages;
 [JsonSerializable(typeof(PackageContents))]
 [JsonSerializable(typeof(PackageIndex))]
 [JsonSerializable(typeof(Installation))]
+[JsonSerializable(typeof(RemovedPackage))]
 [JsonSerializable(typeof(VersionReport))]
 [JsonSerializable(typeof(Header), TypeInfoPropertyName = "FormatField")]
 internal sealed partial class PackageJson : JsonSerializerContext

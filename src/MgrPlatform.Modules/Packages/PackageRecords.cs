@@ -18,6 +18,9 @@ internal sealed class PackageRecords(KeySnapshot keys)
     public const string SandboxRequiredKey = Prefix + "require_sandbox";
     public const string IndexKey = Prefix + "index";
 
+    /// <summary>A client resends its command as soon as the next manager is active, so few other commands can come first.</summary>
+    private const int RememberedRequests = 16;
+
     public static readonly RecordSet<Installation> Installations =
         new(ModulePrefix, Installation.CurrentFormat, PackageJson.Default.Installation)
         {
@@ -25,6 +28,13 @@ internal sealed class PackageRecords(KeySnapshot keys)
             IsValid = static (module, record) =>
                 PackageContents.IsName(module) && record.Packages.All(static package => PackageContents.IsChecksum(package.Sha256)),
             Fallback = "A running module keeps its code; run 'ceph module remove {module}' and install the package again",
+        };
+
+    public static readonly RecordSet<RemovedPackage> Removals =
+        new(Prefix + "removed/", RemovedPackage.CurrentFormat, PackageJson.Default.RemovedPackage)
+        {
+            Fallback = "A resent package command may run twice; remove the key with 'ceph config-key rm {key}'",
+            IsPurged = true,
         };
 
     public static readonly RecordSet<VersionReport> Reports =
@@ -56,6 +66,13 @@ internal sealed class PackageRecords(KeySnapshot keys)
         var stored => stored.Value,
     };
 
+    /// <summary>Whether this command has changed the module's package already, and is being resent.</summary>
+    public bool HasRun(string module, string? request) => request is not null && RequestsOf(module)?.Contains(request) == true;
+
+    /// <summary>The <see cref="Installation.Requests"/> after this command's change.</summary>
+    public string[]? RequestsAfter(string module, string? request) =>
+        request is null ? RequestsOf(module) : [.. (RequestsOf(module) ?? []).Prepend(request).Distinct().Take(RememberedRequests)];
+
     public VersionReport? ReportOf(string manager) => Reports.Find(keys, manager).Value;
 
     /// <returns>A note about the signature, to print after the package's name.</returns>
@@ -86,4 +103,8 @@ internal sealed class PackageRecords(KeySnapshot keys)
             "the package was changed after it was signed, or its key is not trusted; see 'ceph module trust ls'. "
                 + "If you trust the signer, add the public key with 'ceph module trust add NAME -i FILE'");
     }
+
+    // A removal stores its record first, so that record counts only once the installation is gone.
+    private string[]? RequestsOf(string module) =>
+        Installations.Find(keys, module) is { Exists: true } stored ? stored.Value?.Requests : Removals.Find(keys, module).Value?.Requests;
 }

@@ -18,6 +18,9 @@ internal static class LockScripts
         ("a rollback waits for the end of a watch", WatchEndAsync),
         ("an upgrade waits for a watch", SecondUpgradeAsync),
         ("a resent upgrade that was undone meanwhile does not run again", ResentUpgradeAsync),
+        ("a resent upgrade does not restore code that an operator has rolled back", ResentAfterRollbackAsync),
+        ("a resent upgrade reports its watch, and does not load the package again", ResentDuringWatchAsync),
+        ("a resent rollback does not undo a later upgrade", ResentRollbackAsync),
         ("a rollback during an undo that the next manager finishes goes back once", UndoAfterFailoverAsync),
         ("a rollback does not undo a version that is installed again while it waits", ReinstalledAsync),
         ("a package that loses its trust during the command is not committed", TrustAsync),
@@ -79,6 +82,46 @@ internal static class LockScripts
         await s.WaitAsync(10);
         Expect(commit.Event is null, "no second commit");
         await s.SettleAsync(first);
+    }
+
+    private static async Task ResentAfterRollbackAsync(Script s)
+    {
+        var (first, second) = (s.Version(), s.Version());
+        await s.InstallAsync(first);
+        var resend = s.Hold("client: resend");
+        await s.FailOverAtAsync($"{SetPackage} done", new Order.Upgrade(second) { WatchSeconds = 60 });
+        await s.UntilAsync(() => s.Serving?.Code == second, "the start of version 2");
+        await s.SucceedAsync(new Order.Rollback(Module) { From = second });
+        resend.Release();
+        await s.WaitAsync(10);
+        await s.SettleAsync(first);
+    }
+
+    private static async Task ResentDuringWatchAsync(Script s)
+    {
+        var (first, second) = (s.Version(), s.Version());
+        await s.InstallAsync(first);
+        var resend = s.Hold("client: resend");
+        await s.FailOverAtAsync($"{SetPackage} done", new Order.Upgrade(second) { WatchSeconds = 60 });
+        await s.UntilAsync(() => s.Serving?.Code == second, "the start of version 2");
+        s.Hold("notes 2 describe"); // A trial load would time out, and the command would claim that nothing was changed.
+        resend.Release();
+        await s.WaitAsync(40);
+        s.Serving!.Crash();
+        await s.SettleAsync(first);
+    }
+
+    private static async Task ResentRollbackAsync(Script s)
+    {
+        var (first, second, third) = (s.Version(), s.Version(), s.Version());
+        await s.InstallAsync(first, second);
+        var resend = s.Hold("client: resend");
+        await s.FailOverAtAsync($"{SetPackage} done", new Order.Rollback(Module));
+        await s.UntilAsync(() => s.Serving?.Code == first, "the start of version 1");
+        await s.SucceedAsync(new Order.Upgrade(third));
+        resend.Release();
+        await s.WaitAsync(10);
+        await s.SettleAsync(third);
     }
 
     private static async Task UndoAfterFailoverAsync(Script s)
