@@ -104,9 +104,10 @@ internal static class LockScripts
         var resend = s.Hold("client: resend");
         await s.FailOverAtAsync($"{SetPackage} done", new Order.Upgrade(second) { WatchSeconds = 60 });
         await s.UntilAsync(() => s.Serving?.Code == second, "the start of version 2");
-        s.Hold("notes 2 describe"); // A trial load would time out, and the command would claim that nothing was changed.
+        var trial = s.Hold("notes 2 describe"); // If it failed, the command would claim that nothing was changed.
         resend.Release();
-        await s.WaitAsync(40);
+        await s.WaitAsync(10);
+        Expect(trial.Event is null, "no trial load");
         s.Serving!.Crash();
         await s.SettleAsync(first);
     }
