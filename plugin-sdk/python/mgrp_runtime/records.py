@@ -7,7 +7,7 @@ from typing import Any, Callable, Dict, Iterable, List, Mapping, NamedTuple, Opt
 
 
 def _without_unset(members: Dict[str, Any]) -> Dict[str, Any]:
-    """An older host refuses the members of a change that it does not know."""
+    """A request has only the members that the caller has set."""
     return {name: value for name, value in members.items() if value is not False and value not in (None, {})}
 
 

@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Packages;
 /// <summary>The cluster's record of an installed module. It is a single key, so changes are atomic.</summary>
 /// <param name="Previous">What a rollback goes back to.</param>
 /// <param name="RolledBack">The last change was a rollback. Clients repeat a command whose manager has died: it must do no more.</param>
-/// <param name="Watch">Set until an upgrade has passed its watch. mgrp 0.2 ignores it, and keeps the new version.</param>
+/// <param name="Watch">Set until an upgrade has passed its watch.</param>
 internal sealed record Installation(
     int Format, StoredPackage Current, StoredPackage? Previous = null, bool RolledBack = false, PendingWatch? Watch = null)
 {
@@ -20,13 +20,13 @@ internal sealed record Installation(
     /// <summary>A digest is longer than this, so it cannot be mistaken for a value.</summary>
     private const int MaxLiteralLength = 32;
 
-    /// <summary>The ID of the options and data that arrive with this record. mgrp 0.8 ignores it, and the next member.</summary>
+    /// <summary>The ID of the options and data that arrive with this record.</summary>
     public string? Change { get; init; }
 
     /// <summary>What a rollback sets the options to that arrived with <see cref="Current"/>. Null for one that was not set.</summary>
     public Dictionary<string, string?>? PreviousOptions { get; init; }
 
-    /// <summary>The values that those options got, after <see cref="Abridge"/>. mgrp 0.9 ignores this and the next member.</summary>
+    /// <summary>The values that those options got, after <see cref="Abridge"/>.</summary>
     public Dictionary<string, string?>? Options { get; init; }
 
     /// <summary>The version that the last change has undone, if that was a manual or an automatic rollback.</summary>
@@ -48,7 +48,7 @@ internal sealed record Installation(
 
     /// <summary>
     /// Omits the new values of the options if the record would not fit into a key with them, so that they never prevent an upgrade. A
-    /// rollback then restores all earlier values, as it does for a record of mgrp 0.9.
+    /// rollback then restores all earlier values.
     /// </summary>
     public Installation FitIntoKey() => JsonSerializer.SerializeToUtf8Bytes(this, PackageJson.Default.Installation).Length <= MaxBytes
         ? this

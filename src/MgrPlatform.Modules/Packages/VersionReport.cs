@@ -7,7 +7,7 @@ internal sealed record VersionReport(int Format, Dictionary<string, string> Vers
 {
     public const int CurrentFormat = 1;
 
-    /// <summary>The versions on the disk of a standby that differ from the loaded ones. mgrp 0.8 ignores this member.</summary>
+    /// <summary>The versions on the disk of a standby that differ from the loaded ones.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, string>? Unloaded { get; init; }
 

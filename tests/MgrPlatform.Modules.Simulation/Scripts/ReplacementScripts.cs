@@ -15,7 +15,7 @@ internal static class ReplacementScripts
         ("equal data is kept once, and not at all if it stays", EqualDataAsync),
         ("half-replaced data is not kept as a copy", HalfReplacedAsync),
         ("a restore that evicts its own copy survives a failover", EvictedDuringRestoreAsync),
-        ("data that an older manager writes before a replacement is kept", WrittenMeanwhileAsync),
+        ("data that is written before an interrupted replacement begins is kept", WrittenMeanwhileAsync),
         ("a second copy of one replacement is numbered after the first, and evicted before it", SecondCopyAsync),
         ("an import discards the state that the module hands over", HandOverAsync),
         ("an import stops the module before its commit", StopBeforeImportAsync),
@@ -76,8 +76,8 @@ internal static class ReplacementScripts
         await s.SucceedAsync(import);
         await InterruptWithWriteAsync(s, new Order.Import(Module, import.File));
         var seen = await s.SettleAsync();
-        Expect(seen.Copies[^1].Keys.Contains("other=", StringComparison.Ordinal), "a last copy with that write", seen);
-        Expect(seen.Copies[0] == first, "the copy of the first import as copy 1", seen);
+        Expect(seen.Copies[0].Keys.Contains("other=", StringComparison.Ordinal), "the newest copy with that write", seen);
+        Expect(seen.Copies[1] == first, "the copy of the first import as copy 2", seen);
     }
 
     private static async Task SecondCopyAsync(Script s)

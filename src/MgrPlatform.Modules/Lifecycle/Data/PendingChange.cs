@@ -33,11 +33,11 @@ internal sealed record PendingChange(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUndo { get; init; }
 
-    /// <summary>The host, and not the operator, has set <see cref="SkipsCopy"/>, so that mgrp 0.9 copies no half-replaced data.</summary>
+    /// <summary>Only read. A manager of 0.10.0, and not the operator, has set <see cref="SkipsCopy"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeededNoCopy { get; init; }
 
-    /// <summary>The module's copies and the host's other records of it are deleted too. mgrp 0.9 leaves them.</summary>
+    /// <summary>The module's copies and the host's other records of it are deleted too.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPurge { get; init; }
 

@@ -172,15 +172,12 @@ internal sealed partial class PendingChanges(HostEnvironment env, FeatureRegistr
         var present = await copies.Store.ReadAsync(cancellationToken);
         if (present.Values.Count == 0 || ModuleStore.HaveSameValues(present, wanted))
         {
-            var noted = change with { SkipsCopy = true, NeededNoCopy = true };
-            await PendingChange.Records.PutAsync(env.Backend, $"{module}/{change.Id}", noted, cancellationToken);
             return null;
         }
 
-        // If this change has a copy already, mgrp 0.9 may have replaced a part of the data since.
+        // If this change has a copy already, an earlier release may have replaced a part of the data without marking it.
         var isSecondCopy = copies.Record.Copies.Any(kept => kept.Change == change.Id);
 
-        // mgrp 0.9 makes no copy when it resumes a change, or of an unfinished migration that began with a copy.
         var version = StoreVersionRecord.Records.Find(env.Backend.Store, module).Value;
         var isAdditional = isSecondCopy || change.NeededNoCopy || version is { MigratingFrom: not null, Copy: not null };
         var copy = await copies.UploadAsync(present, change.Package is null ? "before an import" : "before a rollback", cancellationToken);

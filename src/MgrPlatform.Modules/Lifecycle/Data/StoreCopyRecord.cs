@@ -26,8 +26,8 @@ internal sealed record StoreCopyRecord(int Format, StoreCopy[] Copies, int? Waiv
     public static StoreCopyRecord Of(KeySnapshot store, string module) => Records.Find(store, module).Value ?? new(CurrentFormat, []);
 
     /// <summary>
-    /// The copies as commands show and number them, from 1. Additional ones come last, because scripts for mgrp 0.9 rely on copy 1 being
-    /// the data from before a failed migration.
+    /// The copies as commands show and number them, from 1. Additional ones come last, so that copy 1 is the data
+    /// from before a failed migration.
     /// </summary>
     public StoreCopy[] InNumberOrder() => [.. Copies.OrderBy(static copy => copy.IsAdditional)];
 
@@ -40,7 +40,7 @@ internal sealed record StoreCopyRecord(int Format, StoreCopy[] Copies, int? Waiv
     /// <summary>Adds a copy in place of an equal one. If there are then too many, the one that is needed least is evicted.</summary>
     public StoreCopyRecord With(StoreCopy added)
     {
-        // An additional copy must not change the number of an equal one that mgrp 0.9 would have too.
+        // An additional copy must not change the number of an equal one.
         if (added.IsAdditional && Array.Find(Copies, other => other.HasSameData(added) && !other.IsAdditional) is { } equal)
         {
             var merged = added with
@@ -58,7 +58,7 @@ internal sealed record StoreCopyRecord(int Format, StoreCopy[] Copies, int? Waiv
         var kept = others.OrderBy(static other => other.WasRestored).ThenBy(static other => other.IsLeftover)
             .ThenBy(other => other != wayBack).Take(MaxCopies - 1).ToHashSet();
 
-        // Scripts for mgrp 0.9 export copy 1 after a rollback, so it stays even if that exceeds the limit until the next copy.
+        // Scripts export copy 1 after a rollback, so it stays even if that exceeds the limit until the next copy.
         kept.UnionWith(others.Where(other => added.IsAdditional && !other.IsAdditional).Take(1));
         return this with { Copies = [added with { IsLeftover = added.IsLeftover && !isKnown }, .. others.Where(kept.Contains)] };
     }
