@@ -112,6 +112,9 @@ public sealed class QuorumMachine
     /// <summary>Whether this member is one of <see cref="FailingDisks"/>.</summary>
     public bool IsDiskFailing => _context.Disks.IsFailing(_context.Rank);
 
+    /// <summary>Whether the others have a quorum without this member, which stays out until its disk recovers or is needed.</summary>
+    public bool IsLeftOutForDisk => IsDiskFailing && _context.Disks.IsLeftOut;
+
     internal bool IsTrusted => _membership.IsTrusted;
 
     /// <summary>The monotonic time at which this member's read lease expires.</summary>

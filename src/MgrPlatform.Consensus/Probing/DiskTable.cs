@@ -51,9 +51,10 @@ internal sealed class DiskTable(MachineContext context)
     /// <summary>Whether this member or a peer can talk to a majority that has no failing disk.</summary>
     public bool SeesFastMajority => Ranks.Any(HasFastMajority);
 
-    private IEnumerable<int> Ranks => Enumerable.Range(0, context.Map.Members.Count);
+    /// <summary>Whether the others have a quorum without this member.</summary>
+    public bool IsLeftOut => context.Quorum is null && context.Links.SeesQuorum;
 
-    private bool IsLeftOut => context.Quorum is null && context.Links.SeesQuorum;
+    private IEnumerable<int> Ranks => Enumerable.Range(0, context.Map.Members.Count);
 
     public bool IsFailing(int rank) => rank == context.Rank ? _history.IsFailing : Find(rank)?.Report?.IsFailing == true;
 

@@ -39,6 +39,7 @@ public sealed class MonitorCore
     private TimeSpan? _announcedTick;
     private TimeSpan? _backlogSince;
     private TimeSpan? _outsideSince = TimeSpan.Zero;
+    private bool _wasLeftOut;
 
     public MonitorCore(MonitorIdentity identity, MonitorOptions options, QuorumOptions quorum, IMonitorStore store, FillRandom random)
     {
@@ -91,6 +92,7 @@ public sealed class MonitorCore
             _quorum.Propose();
         }
 
+        DisconnectClientsIfLeftOut();
         _managers.ConnectIfNeeded();
         AnnounceTick();
     }
@@ -326,12 +328,29 @@ public sealed class MonitorCore
 
         _outsideSince ??= _monitor.Elapsed;
         _quorum.NoQuorumWarning.LogIfDue(_monitor.Elapsed - _outsideSince.Value);
-        if (_monitor.Elapsed - _outsideSince > _monitor.Options.OutsideLimit)
+        if (_wasLeftOut || _monitor.Elapsed - _outsideSince > _monitor.Options.OutsideLimit)
         {
-            foreach (var session in _monitor.Sessions)
-            {
-                _monitor.Close(session, "this monitor is not in the quorum");
-            }
+            DisconnectClients();
+        }
+    }
+
+    /// <summary>Clients wait out an election, but a failing disk keeps this monitor out for long, and the others can serve them.</summary>
+    private void DisconnectClientsIfLeftOut()
+    {
+        var isLeftOut = _quorum.IsLeftOutForDisk;
+        if (isLeftOut && !_wasLeftOut)
+        {
+            DisconnectClients();
+        }
+
+        _wasLeftOut = isLeftOut;
+    }
+
+    private void DisconnectClients()
+    {
+        foreach (var session in _monitor.Sessions)
+        {
+            _monitor.Close(session, "this monitor is not in the quorum");
         }
     }
 

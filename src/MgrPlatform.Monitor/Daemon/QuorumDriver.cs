@@ -47,6 +47,8 @@ internal sealed partial class QuorumDriver
 
     public bool IsDiskFailing => _machine.IsDiskFailing;
 
+    public bool IsLeftOutForDisk => _machine.IsLeftOutForDisk;
+
     /// <summary>The rank of the monitor at this address; -1 if the map has none.</summary>
     public int RankOf(string address) => _machine.Map.RankOf(address);
 

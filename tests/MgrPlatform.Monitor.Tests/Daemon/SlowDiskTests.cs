@@ -92,6 +92,20 @@ public sealed class SlowDiskTests
     }
 
     [Fact]
+    public void A_monitor_that_is_left_out_because_of_its_disk_sends_its_clients_elsewhere_at_once()
+    {
+        var cluster = new TestCluster(3).Start();
+        var (stranded, served) = (cluster.Connect("a"), cluster.Connect("c"));
+
+        cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(11)));
+        cluster.Until(() => cluster.Monitors["b"].Context.IsLeader);
+        cluster.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.False(stranded.IsOpen);
+        Assert.True(served.IsOpen);
+    }
+
+    [Fact]
     public void Health_never_names_the_disk_of_the_monitor_that_had_the_rank_before()
     {
         var cluster = new TestCluster(5).Start();
