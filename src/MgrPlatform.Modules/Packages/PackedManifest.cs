@@ -38,6 +38,7 @@ public static class PackedManifest
     {
         var lenient = new JsonDocumentOptions { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
         var fields = JsonElement.Parse(File.ReadAllText(path), lenient).EnumerateObject();
-        return [.. fields.Where(static field => field.Name is not (OutdatedCode.LevelField or OutdatedCode.SchemaField or NeededSdk.Field))];
+        string[] records = [OutdatedCode.LevelField, OutdatedCode.SchemaField, NeededSdk.Field];
+        return [.. fields.Where(field => !records.Contains(field.Name))];
     }
 }

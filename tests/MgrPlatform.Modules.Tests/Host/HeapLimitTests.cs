@@ -128,7 +128,8 @@ public sealed class HeapLimitTests
         await using var test = await TestModuleHost.StartAsync((plugins, backend) =>
         {
             BuiltGreeter.Install(built, "evil_net", plugins);
-            TestModules.Place("evil_net", plugins, "child", static manifest => manifest["limits"] = new JsonObject { ["memory_mib"] = 256 });
+            TestModules.Place(
+                "evil_net", plugins, "child", static manifest => manifest["limits"] = new JsonObject { ["memory_mib"] = 256 });
             backend.Enable("evil_net");
         });
         await test.UntilRunningAsync("evil_net");

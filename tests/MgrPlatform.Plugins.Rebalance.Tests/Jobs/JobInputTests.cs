@@ -5,13 +5,14 @@ using MgrPlatform.Plugins.Rebalance.Steps;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Documents;
 using MgrPlatform.PluginSdk.Hosting.Json;
+using MgrPlatform.PluginSdk.Hosting.PlainForm;
 
 namespace MgrPlatform.Plugins.Rebalance.Tests.Jobs;
 
 /// <summary>What jobs read: options, Ceph's settings and their own stored data.</summary>
 public sealed class JobInputTests
 {
-    private static readonly StoredJson Json = new(JsonForm.Attributes, JsonForm.Attributes);
+    private static readonly StoredJson Json = new(JsonForm.Attributes);
 
     [Theory]
     [InlineData("night")]

@@ -16,8 +16,7 @@ internal sealed class ModuleDriver(SimulatedCluster cluster, SimulatedHost host,
         await DisposeAsync();
         _instance = ModuleInstance.Create(typeof(RebalanceModule), host, new ClusterTime(cluster));
         var options = new { interval = $"{SimulatedCluster.TickTime.TotalSeconds}", max_backfills = $"{audit.MaxBackfills}" };
-        var rules = new Modules.Catalog.ModuleLevel(Modules.Catalog.ModuleLevel.Newest, Reason: "", IsAssumed: false).Rules;
-        await CallAsync("initialize", new { module = "rebalance", mgr_id = "x", rules, options, store = host.Store });
+        await CallAsync("initialize", new { module = "rebalance", mgr_id = "x", options, store = host.Store });
         await _instance.OptionsApplied;
         await CallAsync("start", new { });
     }

@@ -20,7 +20,7 @@ internal sealed record StoreCopy(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsLeftover { get; init; }
 
-    /// <summary>It holds an unfinished migration or replacement, whose earlier data has a copy. See <see cref="StoreCopyRecord.InNumberOrder"/>.</summary>
+    /// <summary>It holds an unfinished migration or replacement. See <see cref="StoreCopyRecord.InNumberOrder"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAdditional { get; init; }
 
