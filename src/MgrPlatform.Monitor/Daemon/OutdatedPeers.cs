@@ -17,6 +17,14 @@ internal sealed class OutdatedPeers
     public static Version? VersionOf(MMonElection message) =>
         Version.TryParse(message.Metadata.GetValueOrDefault(MonitorMetadata.ProductVersion), out var version) ? version : null;
 
+    /// <summary>The warning about a peer whose message was not accepted.</summary>
+    public static string Describe(string peer, MMonElection message)
+    {
+        var release = VersionOf(message) is { } version ? $"mgrp {version}" : "an early release of mgrp";
+        return $"{peer} runs {release}, which is too old to share a quorum with this monitor. Upgrade all monitors to "
+            + $"{OldestSupported} first, or stop all monitors and start them with mgrp {MonitorVersion.Product}";
+    }
+
     /// <summary>Returns false if the message must not reach the quorum state machine.</summary>
     /// <param name="isMember">Whether the sender is in the monmap. Only members are remembered, which bounds their number.</param>
     public bool Accepts(string address, MMonElection message, bool isMember)

@@ -43,7 +43,8 @@ internal sealed partial class QuorumDriver
 
         if (message is MMonElection election && !_outdatedPeers.Accepts(address, election, isMember: RankOf(address) >= 0))
         {
-            WarnOfOutdatedPeer(address, election);
+            var name = _machine.Map.Members.FirstOrDefault(member => member.Address == address)?.Name;
+            WarnRateLimited(OutdatedPeers.Describe(name is null ? address : $"mon.{name} at {address}", election));
             return;
         }
 
@@ -66,16 +67,6 @@ internal sealed partial class QuorumDriver
     {
         _outdatedPeers.Forget(address);
         Step(new QuorumInput.ConnectionReset(address));
-    }
-
-    private void WarnOfOutdatedPeer(string address, MMonElection message)
-    {
-        var name = _machine.Map.Members.FirstOrDefault(member => member.Address == address)?.Name;
-        var who = name is null ? address : $"mon.{name} at {address}";
-        var release = OutdatedPeers.VersionOf(message) is { } version ? $"mgrp {version}" : "an early release of mgrp";
-        WarnRateLimited(
-            $"{who} runs {release}, which is too old to share a quorum with this monitor. Upgrade all monitors to "
-            + $"{OutdatedPeers.OldestSupported} first, or stop all monitors and start them with mgrp {MonitorVersion.Product}");
     }
 
     /// <summary>

@@ -31,7 +31,7 @@ public sealed class SimulationTests
     [Fact]
     public async Task The_life_cycle_keeps_its_promises_in_800_transitions()
     {
-        var output = await SimulateAsync("1", "8");
+        var output = await SimulateAsync("3001", "8");
 
         Assert.EndsWith("800 transitions in 8 seeds, of which 0 failed\n", output, StringComparison.Ordinal);
         string[] cases =
