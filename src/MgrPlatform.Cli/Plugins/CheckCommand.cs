@@ -113,8 +113,11 @@ internal static class CheckCommand
             return [summary];
         }
 
+        const string Name = PluginManifest.FileName;
         var problems = ManifestReader.ReadFile(file).Problems;
-        return problems.IsEmpty ? [summary] : [.. problems.Select(static problem => $"{PluginManifest.FileName}: {problem}")];
+        return problems.IsEmpty
+            ? [summary]
+            : [.. problems.Select(static problem => problem.StartsWith(Name, StringComparison.Ordinal) ? problem : $"{Name}: {problem}")];
     }
 
     /// <summary>Runs it for a moment, and prints what it declares.</summary>

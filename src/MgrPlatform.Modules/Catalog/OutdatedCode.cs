@@ -30,9 +30,9 @@ public static class OutdatedCode
                 + $"Adapt it as the changelog of 0.11.0 describes, and build it again. {Upgrade}";
         }
 
-        return plugin is { IsCephPlugin: false, Manifest.OutdatedLevel: { } level }
-            ? $"it was written for an earlier mgrp: its {PluginManifest.FileName} names level {level}, which this mgrp no longer has. "
-                + $"Adapt it as the changelog of 0.11.0 describes, and set \"{LevelField}\": \"{CurrentLevel}\". {Upgrade}"
+        return plugin is { IsCephPlugin: false, Manifest.OutdatedLevel: not null }
+            ? $"it was written for an earlier mgrp: its {PluginManifest.FileName} names a level below {CurrentLevel}, which this mgrp "
+                + $"no longer has. Adapt it as the changelog of 0.11.0 describes, and set \"{LevelField}\": \"{CurrentLevel}\". {Upgrade}"
             : null;
     }
 
@@ -60,7 +60,7 @@ public static class OutdatedCode
 
         if (level != CurrentLevel)
         {
-            problems.Add($"{LevelField}: can only be the string \"{CurrentLevel}\", which has no effect; remove this field");
+            problems.Add($"{LevelField}: must be \"{CurrentLevel}\", with the quotes; only managers of 0.10.0 need this field");
         }
 
         return null;

@@ -174,8 +174,7 @@ internal sealed partial class PackageChanges(
                 await StoreVersionRecord.Records.PutAsync(env.Backend, module, data.Data.Record.Value, cancellationToken);
             }
 
-            var restored = old is null ? null : old with { Requests = change.Wanted.Requests };
-            var undo = new PackageChange(working, restored, new DataOrder(DataOrder.Kind.Return), oldOptions);
+            var undo = new PackageChange(working, old, new DataOrder(DataOrder.Kind.Return), oldOptions);
             refusal = (await CommitAsync(undo, cancellationToken)).Data.Refusal is null
                 ? NotLoaded(module, wanted.Version, "the previous version was restored and reloaded", problem)
                 : null;
@@ -243,22 +242,34 @@ internal sealed partial class PackageChanges(
     }
 
     /// <param name="uncovered">The plugin directory that takes the package's place, if there is one.</param>
-    public async Task RemoveAsync(string module, Plugin? uncovered, bool isForced, CancellationToken cancellationToken)
+    /// <returns>Why that directory does not load; otherwise null.</returns>
+    public async Task<string?> RemoveAsync(string module, Plugin? uncovered, bool isForced, CancellationToken cancellationToken)
     {
-        if (uncovered is not { Problem: null })
+        string? problem;
+        if (uncovered is { Problem: null })
+        {
+            var change = new PackageChange(uncovered, Wanted: null, new DataOrder(DataOrder.Kind.Return, isForced));
+            var data = await planner.DecideAsync(uncovered, change.Order, cancellationToken);
+            (data, problem) = data.Refusal is null ? await CommitAsync(change, cancellationToken) : (data, null);
+            if (data.Refusal is { } refusal)
+            {
+                throw new CommandException(refusal.Errno, refusal.Message + OfferCopy(data));
+            }
+        }
+        else
         {
             await planner.CommitAsync(module, installation: null, planner.Plan(module, options: null), cancellationToken);
             await plugins.FollowPackagesAsync(module, cancellationToken);
-            return;
+            problem = uncovered?.Problem;
         }
 
-        var change = new PackageChange(uncovered, Wanted: null, new DataOrder(DataOrder.Kind.Return, isForced));
-        var data = await planner.DecideAsync(uncovered, change.Order, cancellationToken);
-        data = data.Refusal is null ? (await CommitAsync(change, cancellationToken)).Data : data;
-        if (data.Refusal is { } refusal)
+        // After a failed reload the old code keeps running, but this code is no longer installed.
+        if (problem is not null && modules.Find(module)?.Current is { } run && run.Plugin.Folder != uncovered!.Folder)
         {
-            throw new CommandException(refusal.Errno, refusal.Message + OfferCopy(data));
+            (await planner.SuspendAsync(module, new ModuleInput.Suspend(), cancellationToken)).Dispose();
         }
+
+        return problem;
     }
 
     /// <summary>Deletes these packages from the monitors, unless a record still refers to them.</summary>

@@ -147,9 +147,14 @@ internal sealed class PackageInstaller(
             // It has the name of one that is always on.
         }
 
-        await changes.RemoveAsync(module, uncovered, isForced, cancellationToken);
+        var problem = await changes.RemoveAsync(module, uncovered, isForced, cancellationToken);
         await changes.SweepAsync(() => records.Find(module)!.Packages, cancellationToken);
-        var outcome = folder is null ? "its options, keys and data are kept" : $"it is now loaded from {folder}";
+        var outcome = (folder, problem) switch
+        {
+            (null, _) => "its options, keys and data are kept",
+            (_, null) => $"it is now loaded from {folder}",
+            _ => $"the directory {folder} takes its place, but does not load: {problem}",
+        };
         var warning = UnfinishedJobs.Of(env.Backend, module) is [_, ..] jobs
             ? $"; it leaves {UnfinishedJobs.Describe(jobs)}, which only a version with the same job code can finish or clean up"
             : "";

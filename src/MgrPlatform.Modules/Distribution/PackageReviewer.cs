@@ -39,7 +39,8 @@ internal sealed class PackageReviewer(
     }
 
     private static CommandException? RefuseOutdated(Plugin plugin) => OutdatedCode.FindRefusal(plugin) is { } reason
-        ? new CommandException(Errno.NotSupported, $"{plugin.Name} {plugin.Version} is refused, because {reason}")
+        ? new CommandException(
+            Errno.NotSupported, $"nothing was changed, and {plugin.Name} {plugin.Version} is refused, because {reason}")
         : null;
 
     /// <summary>A manifest without a sandbox adds nothing to the one that the operator imposes.</summary>

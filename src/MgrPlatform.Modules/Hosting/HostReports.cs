@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Lifecycle;
@@ -71,12 +72,14 @@ internal sealed class HostReports(HostEnvironment env, FeatureRegistry features,
     private static ModuleReport Describe(ModuleAgent agent)
     {
         var snapshot = agent.Snapshot;
+        var problem = agent.Plugin is { } plugin ? plugin.Problem ?? OutdatedCode.FindRefusal(plugin) : null;
         return new ModuleReport(
             agent.Name,
-            snapshot.ReportedState is not ModuleState.Unsupported && agent.Plugin is { Problem: null } && agent.Declarations.CanRun,
+            snapshot.ReportedState is not ModuleState.Unsupported && agent.Plugin is not null && problem is null
+                && agent.Declarations.CanRun,
             snapshot.ReportedState is ModuleState.Unsupported or ModuleState.Failed
                 ? agent.AdaptHints(snapshot.ReportedReason)
-                : agent.Plugin?.Problem ?? agent.Declarations.Reason,
+                : problem ?? agent.Declarations.Reason,
             ListedOptions(agent.Declarations.Options),
             agent.Declarations.Commands)
         {

@@ -26,7 +26,10 @@ internal sealed partial class ModuleAgent
     public bool IsUnverified => State == ModuleState.Disabled && Plugin is { Problem: null } && Description is { IsStored: true };
 
     /// <summary>Why the code on disk would not run if it were enabled; empty when no reason is known.</summary>
-    public string KnownProblem => Plugin?.Problem ?? (Description is { } known && known.Stamp == Plugin?.Stamp ? known.Problem : "");
+    public string KnownProblem => Plugin is { } plugin
+        ? plugin.Problem ?? OutdatedCode.FindRefusal(plugin)
+            ?? (Description is { } known && known.Stamp == plugin.Stamp ? known.Problem : "")
+        : "";
 
     public void Remember(ModuleDescription description) => Volatile.Write(ref _description, description);
 

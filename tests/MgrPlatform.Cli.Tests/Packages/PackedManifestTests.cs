@@ -96,7 +96,7 @@ public sealed class PackedManifestTests : IDisposable
         var run = await ToolRun.RunMgrpAsync(_plugin.Parent, ["module", .. arguments]);
 
         Assert.True(run.ExitCode == 1, run.Everything);
-        Assert.Matches("names level 0.8, .* set \"level\": \"0.9\"", run.Error);
+        Assert.Matches("names a level below 0.9, .* set \"level\": \"0.9\"", run.Error);
         Assert.Empty(Directory.GetFiles(_plugin.Parent, "*.mgrp"));
     }
 }

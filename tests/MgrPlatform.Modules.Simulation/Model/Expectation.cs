@@ -31,6 +31,9 @@ internal sealed record Expectation
     /// <summary>The bits of the imports that have taken effect, also before they were resent. A purge forgets them.</summary>
     public ulong Imported { get; init; }
 
+    /// <summary>The bits of the upgrades that have taken effect, also before they were resent.</summary>
+    public ulong Upgraded { get; init; }
+
     public IEnumerable<Copy> AllCopies
     {
         get
@@ -44,7 +47,7 @@ internal sealed record Expectation
 
     public IEnumerable<Expectation> Apply(Attempt attempt) => attempt.Order switch
     {
-        Order.Upgrade upgrade => Upgrade(upgrade),
+        Order.Upgrade upgrade => Upgrade(upgrade, attempt.Bit),
         Order.Rollback rollback => RollBack(rollback, attempt),
         Order.Import import => Import(import, attempt),
         _ => [this with { Option = null, Data = Data.Empty, Copies = null, Migration = null, Imported = 0 }],
@@ -125,12 +128,13 @@ internal sealed record Expectation
     public override string ToString() =>
         $"version {Installed?.Code.Version} after {Installed?.Previous?.Code.Version}, option '{Option}', data {Data}";
 
-    private IEnumerable<Expectation> Upgrade(Order.Upgrade order)
+    private IEnumerable<Expectation> Upgrade(Order.Upgrade order, ulong bit)
     {
         var code = order.Code;
         if (Installed?.Code == code)
         {
-            return Option == code.Option ? [this] : [];
+            // A resent upgrade does not set its option again, so another command may have changed that since.
+            return Option == code.Option || (Upgraded & bit) != 0 ? [this] : [];
         }
 
         if (order.IsFirst != Installed is null)
@@ -141,7 +145,7 @@ internal sealed record Expectation
         var change = Option == code.Option ? null : new OptionChange(Option, code.Option);
         var previous = Installed?.Previous is { } older ? Installed with { Previous = new Package(older.Code) } : Installed;
         var upgraded = this with { Installed = new Package(code, previous, change), Option = code.Option };
-        return (upgraded with { IsWatched = true, Undone = null }).FitData(order);
+        return (upgraded with { IsWatched = true, Undone = null, Upgraded = Upgraded | bit }).FitData(order);
     }
 
     private IEnumerable<Expectation> RollBack(Order.Rollback order, Attempt attempt)

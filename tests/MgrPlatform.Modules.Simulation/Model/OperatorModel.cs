@@ -274,7 +274,11 @@ internal sealed class OperatorModel(World world, string module)
     private void Close(ulong bits)
     {
         _open.RemoveAll(attempt => (attempt.Bit & bits) != 0);
-        _states = [.. _states.Select(state => state with { Acted = state.Acted & ~bits, Imported = state.Imported & ~bits })];
+        _states =
+        [
+            .. from state in _states
+               select state with { Acted = state.Acted & ~bits, Imported = state.Imported & ~bits, Upgraded = state.Upgraded & ~bits },
+        ];
     }
 
     private void Change(Func<Expectation, Expectation> change)

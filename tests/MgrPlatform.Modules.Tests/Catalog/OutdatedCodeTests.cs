@@ -25,7 +25,7 @@ public sealed class OutdatedCodeTests : IDisposable
         var plugin = Read(fields);
 
         Assert.Null(plugin.Problem);
-        Assert.Equal(level, OutdatedCode.FindRefusal(plugin)?.Split("names level ")[1][..3]);
+        Assert.Equal((level, level is null), (plugin.Manifest!.OutdatedLevel, OutdatedCode.FindRefusal(plugin) is null));
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class OutdatedCodeTests : IDisposable
     [InlineData("\"0.11\"")]
     [InlineData("null")]
     public void Any_other_level_is_an_error_in_the_manifest(string json) =>
-        Assert.EndsWith("which has no effect; remove this field", Read($"\"level\": {json}").Problem, StringComparison.Ordinal);
+        Assert.Contains("level: must be \"0.9\", with the quotes", Read($"\"level\": {json}").Problem, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("0.5", true)]

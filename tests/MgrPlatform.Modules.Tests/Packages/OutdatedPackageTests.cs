@@ -16,7 +16,7 @@ namespace MgrPlatform.Modules.Tests.Packages;
 public sealed class OutdatedPackageTests
 {
     private const string Outdated = """ "$schema": "urn:mgrp:level:0.7" """;
-    private const string Remedy = "names level 0.7, which this mgrp no longer has";
+    private const string Remedy = "names a level below 0.9, which this mgrp no longer has";
 
     [Fact]
     public async Task The_module_keeps_its_data_and_stays_stopped_until_it_is_upgraded()
@@ -82,6 +82,33 @@ public sealed class OutdatedPackageTests
 
         Assert.Equal("""{"format":1,"stored_json":"plain"}""", host.Test.Backend.Store.GetValueOrDefault("mgr/.levels/hello"));
         Assert.Equal(command.Contains("export", StringComparison.Ordinal), output.Contains("\"plain\"", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(Outdated, "", Remedy)]
+    [InlineData("", "((", "SyntaxError")]
+    [InlineData(""" "unknown": 1 """, "", "unknown field")]
+    public async Task A_removed_package_stops_although_the_directory_that_it_hid_cannot_start(string fields, string code, string reason)
+    {
+        await using var host = await PackageHost.StartAsync(prepare: plugins => TestPackage.WriteFolder(plugins, "1.0.0", code, fields));
+        await host.AskAsync("module install --grant", host.Package("2.0.0"));
+
+        var output = await host.AskAsync("module remove hello");
+
+        Assert.Matches($"hello is removed; the directory .* takes its place, but does not load: .*{reason}", output);
+        Assert.False((await host.SayAsync("hello")).IsSuccess);
+    }
+
+    [Fact]
+    public async Task The_monitors_learn_that_a_disabled_module_cannot_run()
+    {
+        await using var host = await PackageHost.StartAsync(prepare: static plugins => TestPackage.WriteFolder(plugins, "1", "", Outdated));
+
+        await Eventually.SeeAsync(
+            () => host.Test.Backend.Reported.SingleOrDefault(),
+            static report => report is { CanRun: false } && report.Reason.Contains(Remedy, StringComparison.Ordinal),
+            "reported",
+            TestContext.Current.CancellationToken);
     }
 
     [Fact]
