@@ -112,8 +112,8 @@ public sealed class QuorumMachine
     /// <summary>Whether this member is one of <see cref="FailingDisks"/>.</summary>
     public bool IsDiskFailing => _context.Disks.IsFailing(_context.Rank);
 
-    /// <summary>Whether the others have a quorum without this member, which stays out until its disk recovers or is needed.</summary>
-    public bool IsLeftOutForDisk => IsDiskFailing && _context.Disks.IsLeftOut;
+    /// <summary>Whether the others have or can form a quorum without this member, which stays out until its disk recovers.</summary>
+    public bool IsLeftOutForDisk => IsDiskFailing && (_context.Disks.IsLeftOut || _context.Disks.SeesFastMajority);
 
     internal bool IsTrusted => _membership.IsTrusted;
 

@@ -65,6 +65,39 @@ public sealed class SlowDiskTests
         string Health() => cluster.Connect("b").Run("health", "detail", "detail").Output;
     }
 
+    [Theory]
+    [InlineData(450, 0, true)]
+    [InlineData(150, 0.3, true)]
+    [InlineData(150, 2, false)]
+    [InlineData(30, 0, false)] // A busy hard disk.
+    public void Health_names_a_disk_whose_shorter_syncs_take_much_of_the_time(int milliseconds, double pause, bool isNamed)
+    {
+        var cluster = new TestCluster(3).Start();
+        var sync = TimeSpan.FromMilliseconds(milliseconds);
+        for (var end = cluster.Elapsed + TimeSpan.FromSeconds(60); cluster.Elapsed < end;)
+        {
+            cluster.Give("b", new MonitorInput.Stored(0, sync));
+            cluster.Pass(sync + TimeSpan.FromSeconds(pause));
+        }
+
+        Assert.Equal(isNamed, cluster.Connect("a").Run("health").Output.Contains("mon b is slow", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_monitor_disconnects_its_clients_in_the_step_that_finds_its_disk_failing()
+    {
+        var cluster = new TestCluster(3).Start();
+        cluster.Pass(TimeSpan.FromSeconds(2));
+        var client = cluster.Connect("a");
+
+        // Its next sync can begin before it has read of the new quorum, and would hold the client for as long again.
+        cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(11)));
+        var steps = 0;
+        cluster.Settle(() => steps++ == 1);
+
+        Assert.False(client.IsOpen);
+    }
+
     [Fact]
     public void A_long_but_tolerable_sync_only_raises_a_warning()
     {

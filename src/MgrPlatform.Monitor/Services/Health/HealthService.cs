@@ -89,7 +89,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
         var slow = SlowOperations.Of(Monitor);
         if (slow.Count != _own.Slow.Count || Disk.SyncMilliseconds != _own.SlowSyncMilliseconds || HasOldClients() != _own.HasOldClients)
         {
-            _own = _own with { Slow = slow, SlowSyncMilliseconds = Disk.SyncMilliseconds };
+            _own = _own with { Slow = slow };
             Report();
         }
 
@@ -198,7 +198,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
 
     private void Report()
     {
-        _own = _own with { HasOldClients = HasOldClients() };
+        _own = _own with { HasOldClients = HasOldClients(), SlowSyncMilliseconds = Disk.SyncMilliseconds };
         if (Monitor.IsLeader)
         {
             _members[Monitor.Name] = _own;

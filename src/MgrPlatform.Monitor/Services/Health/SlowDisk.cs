@@ -20,6 +20,9 @@ internal sealed class SlowDisk(MonitorContext monitor)
     private static readonly TimeSpan StallLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StallWindow = TimeSpan.FromMinutes(1);
 
+    // So do shorter ones that take a quarter of the window. A healthy hard disk stays below this length, however busy it is.
+    private static readonly TimeSpan ShortStall = TimeSpan.FromMilliseconds(100);
+
     private readonly Queue<(TimeSpan EndedAt, TimeSpan Length)> _stalls = [];
     private TimeSpan _stallingUntil;
     private long _milliseconds;
@@ -64,8 +67,8 @@ internal sealed class SlowDisk(MonitorContext monitor)
                 : new MonitorEffect.Report(LogLevel.Information, "the disk no longer counts as failing"));
         }
 
-        var isStalling = lastSync >= Threshold && AddStall(lastSync) >= StallLimit;
-        if (lastSync < Threshold || (latency < Threshold && !isStalling))
+        var isStalling = lastSync >= ShortStall && AddStall(lastSync);
+        if (!isStalling && (lastSync < Threshold || latency < Threshold))
         {
             _clearAt ??= monitor.Elapsed + ClearDelay;
             return;
@@ -87,8 +90,8 @@ internal sealed class SlowDisk(MonitorContext monitor)
         }
     }
 
-    /// <summary>Returns the total length of the slow syncs in the window.</summary>
-    private TimeSpan AddStall(TimeSpan length)
+    /// <summary>Returns whether the slow syncs in the window have reached a limit.</summary>
+    private bool AddStall(TimeSpan length)
     {
         _stalls.Enqueue((monitor.Elapsed, length));
         while (monitor.Elapsed - _stalls.Peek().EndedAt > StallWindow)
@@ -96,7 +99,9 @@ internal sealed class SlowDisk(MonitorContext monitor)
             _stalls.Dequeue();
         }
 
-        return TimeSpan.FromTicks(_stalls.Sum(static stall => stall.Length.Ticks));
+        return (length >= Threshold && TotalFrom(Threshold) >= StallLimit) || TotalFrom(ShortStall) >= StallWindow / 4;
+
+        TimeSpan TotalFrom(TimeSpan least) => new(_stalls.Where(stall => stall.Length >= least).Sum(static stall => stall.Length.Ticks));
     }
 
     /// <summary>Returns text such as " on sda of node1", or nothing if the store is not on a block device.</summary>
