@@ -8,7 +8,7 @@ namespace MgrPlatform.Plugins.Preview;
 public sealed class PreviewModule : MgrModule
 {
     private const string FailLevels = "unsafe|incomplete|warning";
-    private const string FailHelp = "Exit with 125 for this result or a worse one; the default is unsafe";
+    private const string FailHelp = "Exit with 125 for this result or a worse one; the default is incomplete";
 
     [ModuleCommand("preview", Permission = "r", Description = "Show what a command, or a runbook given with -i, would do")]
     public async Task<CommandReply> PreviewAsync(
@@ -19,7 +19,7 @@ public sealed class PreviewModule : MgrModule
         string? host = null,
         [Argument(Description = "NAME=VALUE for a variable or a placeholder in the runbook, such as ID=3")] string[]? set = null,
         [Argument(Description = "Read lines that start with '# ' as commands")] bool prompts = false,
-        [Argument(Name = "fail_on", Choices = FailLevels, Description = FailHelp)] string failOn = "unsafe",
+        [Argument(Name = "fail_on", Choices = FailLevels, Description = FailHelp)] string failOn = "incomplete",
         CancellationToken cancellationToken = default)
     {
         var change = new PreviewRequest
@@ -44,7 +44,7 @@ public sealed class PreviewModule : MgrModule
         [Argument(Range = "1|256", Description = "How many hosts to add", Example = "2")] int count,
         [Argument(Description = "The host to copy, or several with commas, to spread the new ones over their racks", Example = "node-001")]
         string like,
-        [Argument(Name = "fail_on", Choices = FailLevels, Description = FailHelp)] string failOn = "unsafe",
+        [Argument(Name = "fail_on", Choices = FailLevels, Description = FailHelp)] string failOn = "incomplete",
         CancellationToken cancellationToken = default)
     {
         var model = await Host.GetPlacementModelAsync(cancellationToken);

@@ -52,7 +52,15 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
             result = Warn(result, $"module {module} has handled no notification of {types}, so its reply may lack that data");
         }
 
-        return source.StaleReason is { } reason ? Warn(result, SidecarHealth.StaleMessage(reason)) : result;
+        if (source.StaleReason is not { } reason)
+        {
+            return result;
+        }
+
+        // A script relies on this exit code, and old data proves nothing. The level 'unsafe' accepts an incomplete result.
+        return result.IsSuccess && $"{request.Command["fail_on"]}" is "incomplete" or "critical" or "warning" or "info"
+            ? result with { Code = -Errno.Canceled, Status = $"the result is incomplete: {SidecarHealth.StaleMessage(reason)}" }
+            : Warn(result, SidecarHealth.StaleMessage(reason));
     }
 
     /// <summary>Handles a command of the module host, or one of a module that has passed the host's checks.</summary>
