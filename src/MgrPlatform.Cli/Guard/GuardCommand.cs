@@ -103,7 +103,8 @@ internal static class GuardCommand
         var sampler = new ClusterSampler(client, configuration.Snapshot.ForDaemon(ManagerKeys.All), TimeProvider.System);
         var bootId = arguments.BootIdScript is { } script ? new BootIdCommand(script) : null;
         await using var session = new GuardSession(sampler, bootId, log);
-        var approval = await session.WaitUntilSafeAsync(new ChangeGate(change, arguments.Command), limit.Token);
+        using var turn = new GuardTurn(client.Monitors.Maps.MonMap!.Fsid, log);
+        var approval = await session.WaitUntilSafeAsync(() => new ChangeGate(change, arguments.Command), turn, limit.Token);
         log.Print($"Ready{(approval.Reasons.Count > 0 ? ", with warnings" : "")}: {approval.Meaning}.", approval.Reasons);
         if (command is null)
         {
@@ -114,6 +115,7 @@ internal static class GuardCommand
         limit.CancelAfter(arguments.Timeout);
         log.Print($"Running {command.Name}.");
         log.Subject = $"{command.Name} to exit";
+        command.Environment[turn.Variable.Key] = turn.Variable.Value;
         var status = await command.RunAsync(limit.Token);
         if (status == SshDisconnected && approval.Tracker.StopsDaemons)
         {

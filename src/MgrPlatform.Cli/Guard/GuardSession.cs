@@ -23,12 +23,17 @@ internal sealed class GuardSession(ClusterSampler sampler, BootIdCommand? bootId
     private Task? _watching;
     private bool _hasAccess;
 
+    /// <summary>Returns with the turn taken.</summary>
     /// <exception cref="CommandLineException">Waiting cannot make the change safe, or the cluster cannot be read.</exception>
-    public async Task<GateDecision.Proceed> WaitUntilSafeAsync(ChangeGate gate, CancellationToken cancellationToken)
+    public async Task<GateDecision.Proceed> WaitUntilSafeAsync(
+        Func<ChangeGate> createGate, GuardTurn turn, CancellationToken cancellationToken)
     {
         await RecordBootIdAsync(cancellationToken);
+        var gate = createGate();
         while (true)
         {
+            // The other guard may have failed before the cluster showed its change, so the reports from before it prove nothing.
+            gate = await turn.TakeAsync(cancellationToken) ? createGate() : gate;
             var sample = await ReadAsync(cancellationToken);
             switch (gate.Next(sample, log.Elapsed, cancellationToken))
             {
@@ -43,12 +48,14 @@ internal sealed class GuardSession(ClusterSampler sampler, BootIdCommand? bootId
                     // The assessment of a large cluster takes seconds, in which a daemon can fail.
                     if (await ReadAsync(cancellationToken) is { Statistics: not null } latest && latest.HasSameMembers(sample))
                     {
+                        turn.Proceed();
                         return approval;
                     }
 
                     break;
             }
 
+            turn.Release();
             _watching ??= gate.AffectsMonitors ? sampler.WatchMonitorsAsync(_stop.Token) : null;
             await PauseAsync(sample, cancellationToken);
         }

@@ -23,6 +23,8 @@ internal sealed class GuardedProcess : IDisposable
 
     public string Name => Path.GetFileName(_start.FileName);
 
+    public IDictionary<string, string?> Environment => _start.Environment;
+
     public bool HasStarted => _process is not null;
 
     public string Outcome => _process switch

@@ -111,6 +111,37 @@ public sealed class GuardCommandTests : IDisposable
         Assert.Equal("$HOME; *\n", unseen.Output);
     }
 
+    [Fact]
+    [Trait("tier", "slow")]
+    public async Task Two_guards_take_turns()
+    {
+        await using var cluster = await StartAsync();
+
+        // The directory exists while a command runs. It stays longer than the OSDs need to report.
+        Task<ToolRun> SetAsync(string flag) => GuardAsync(
+            $"osd set {flag}", "--", "sh", "-c", $"mkdir busy && sleep 6 && rmdir busy && mgrp ceph -c cluster/ceph.conf osd set {flag}");
+        var runs = await Task.WhenAll(SetAsync("noout"), SetAsync("noscrub"));
+
+        Assert.All(runs, static run => AssertEnd(run, 0, "Done: the cluster shows the change."));
+        Assert.Contains(runs, static run => run.Error.Contains("Waiting for another guard", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_guard_blocks_neither_the_guard_that_it_waits_for_nor_one_in_its_command()
+    {
+        await using var cluster = await StartAsync();
+        await cluster.Admin.AskAsync("""{"prefix":"osd set","key":"norecover"}""", Token);
+        const string Unset =
+            "mgrp guard -c cluster/ceph.conf osd unset norecover -- mgrp ceph -c cluster/ceph.conf osd unset norecover";
+
+        var waiting = GuardAsync("restart osd.0");
+        var outer = await GuardAsync(["osd unset norecover", "--", .. Unset.Split(' ')]);
+
+        AssertEnd(outer, 0, "Done: the cluster shows the change.");
+        AssertEnd(await waiting, 0, "Waiting for norecover to be unset");
+    }
+
     private static void AssertEnd(ToolRun run, int code, string text) =>
         Assert.True(run.ExitCode == code && run.Error.Contains(text, StringComparison.Ordinal), run.Everything);
 
