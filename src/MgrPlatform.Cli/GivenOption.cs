@@ -12,6 +12,8 @@ namespace MgrPlatform.Cli;
 /// <summary>One <c>--option NAME=VALUE</c>. It is not a record, whose ToString would show a secret value.</summary>
 internal sealed class GivenOption(string name, string text)
 {
+    public string Name => name;
+
     /// <exception cref="CommandLineException">The argument has no name. It is not repeated, because it may be a secret.</exception>
     public static GivenOption Parse(string argument) => argument.Split('=', 2) is [{ Length: > 0 } before, var after]
         ? new GivenOption(before, after)

@@ -66,6 +66,8 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
         await using var socket = SidecarCommand.CreateSocket(sidecar, directory, loggers);
         socket.Start();
         terminal.Print($"Connected to cluster {sidecar.Identity.Fsid} as {configuration.Name}.");
+        var values = await ClusterOptions.ReadAsync(client, acts, cancellationToken);
+        await values.ApplyAsync(sidecar, plugin.Name, given.Options, cancellationToken);
         await given.ApplyAsync(sidecar.Modules, plugin.Name, cancellationToken);
         var enable = new JsonObject { ["prefix"] = "mgr module enable", ["module"] = plugin.Name, ["force"] = "--force" };
         var enabled = await sidecar.ExecuteAsync(new CommandRequest(enable, default, CommandCaller.Local), cancellationToken);

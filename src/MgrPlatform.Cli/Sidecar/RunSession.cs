@@ -55,7 +55,8 @@ internal sealed class RunSession(
         {
             Console.Error.WriteLine($"mgrp: {error.Message.Split('\n')[0]}");
             await using var unconnected = await SidecarHost.StartAsync(probe, options, loggers, cancellationToken);
-            await CephCommand.AskSocketAsync(arguments, await StartModuleAsync(unconnected, cancellationToken), cancellationToken);
+            var module = await StartModuleAsync(unconnected, ClusterOptions.None, cancellationToken);
+            await CephCommand.AskSocketAsync(arguments, module, cancellationToken);
             return ExitCode.Failure;
         }
     }
@@ -65,7 +66,7 @@ internal sealed class RunSession(
         var snapshot = await waits.ForAsync("the file to load", () => Task.FromResult(SnapshotReader.Read(file)));
         options = options with { Host = options.Host with { Interceptor = new CommandReplay(snapshot, ReplayHost.File) } };
         await using var sidecar = await SidecarHost.StartAsync(ToCluster(snapshot), options, loggers, cancellationToken);
-        var module = await StartModuleAsync(sidecar, cancellationToken);
+        var module = await StartModuleAsync(sidecar, ClusterOptions.Of(snapshot), cancellationToken);
         foreach (var omission in snapshot.Omissions)
         {
             Console.Error.WriteLine($"mgrp: {file}: {omission}");
@@ -92,7 +93,8 @@ internal sealed class RunSession(
             await (failsFast ? client.Monitors.RequireQuorumAsync(cancellationToken) : Task.CompletedTask);
             return await SidecarHost.StartAsync(client, configuration, options, loggers, cancellationToken);
         });
-        var module = await StartModuleAsync(sidecar, cancellationToken);
+        var values = await ClusterOptions.ReadAsync(client, options.Acts, cancellationToken);
+        var module = await StartModuleAsync(sidecar, values, cancellationToken);
         ClusterConnector.PrintWarnings(client.Warnings, Console.Error);
         if (!Console.IsErrorRedirected)
         {
@@ -108,11 +110,12 @@ internal sealed class RunSession(
     }
 
     /// <summary>Warnings are printed only after this, so that the first line of a failed start is its cause.</summary>
-    private async Task<SingleModule> StartModuleAsync(SidecarHost sidecar, CancellationToken cancellationToken)
+    private async Task<SingleModule> StartModuleAsync(SidecarHost sidecar, ClusterOptions values, CancellationToken cancellationToken)
     {
         if (likely.Declarations is null && finder.FindLoadError(likely) is null)
         {
             // The guess declares its commands as it starts. If it has the command, nothing below loads it again.
+            await values.ApplyAsync(sidecar, likely.Name, _given, cancellationToken);
             var guess = await RunOnlyAsync(sidecar, likely.Name, cancellationToken);
             if (guess is { State: ModuleState.Running, Declarations.CanRun: true })
             {
@@ -123,6 +126,7 @@ internal sealed class RunSession(
         var module = await finder.FindAsync(sidecar.Modules, cancellationToken);
         module.Unpack(cancellationToken);
         sidecar.Modules.Recall(module.Name, module.Declarations!);
+        await values.ApplyAsync(sidecar, module.Name, _given, cancellationToken);
         foreach (var option in _given)
         {
             await option.ApplyAsync(sidecar.Modules, module.Name, module.Declarations!, cancellationToken);

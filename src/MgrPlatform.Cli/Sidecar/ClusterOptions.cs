@@ -1,0 +1,79 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Client;
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Hosting;
+using MgrPlatform.Manager.Sidecar;
+using MgrPlatform.Snapshots;
+
+namespace MgrPlatform.Cli.Sidecar;
+
+/// <summary>The cluster's values of module options, with which a temporary copy of a module starts.</summary>
+/// <param name="rows">The configuration database.</param>
+/// <param name="manager">The name of the active manager, whose values apply.</param>
+internal sealed class ClusterOptions(IReadOnlyList<SnapshotOption> rows, string? manager)
+{
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(10);
+
+    public static ClusterOptions None { get; } = new([], manager: null);
+
+    public static ClusterOptions Of(ClusterSnapshot snapshot) =>
+        new([.. snapshot.Options], (JsonNode.Parse(snapshot.MgrMapJson ?? "{}") as JsonObject)?["active_name"]?.ToString());
+
+    /// <param name="client">It has subscribed to the manager map.</param>
+    /// <param name="acts">The module may change the cluster, which it must not do with values that the operator has replaced.</param>
+    /// <exception cref="CommandLineException">The module acts, and the options cannot be read.</exception>
+    public static async Task<ClusterOptions> ReadAsync(ClusterClient client, bool acts, CancellationToken cancellationToken)
+    {
+        var reply = await client.Monitors.CommandAsync(
+            """{"prefix":"config dump","format":"json"}""", default, QueryTimeout, cancellationToken);
+        if (reply.IsSuccess)
+        {
+            var rows = JsonNode.Parse(reply.Output.Span)!.AsArray()
+                .Select(static row => new SnapshotOption($"{row!["section"]}", $"{row["mask"]}", $"{row["name"]}", $"{row["value"]}"));
+            return new ClusterOptions([.. rows], client.Monitors.Maps.MgrMap?.ActiveName);
+        }
+
+        var problem = $"cannot read the cluster's options ('config dump' failed: {reply.Status})";
+        if (acts)
+        {
+            throw new CommandLineException($"{problem}, which --act needs; the key must have mon 'allow r'", ExitCode.Failure);
+        }
+
+        Console.Error.WriteLine($"mgrp: warning: {problem}, so the module uses its defaults");
+        return None;
+    }
+
+    /// <summary>The values are not validated, so the module treats an invalid one as it does in the manager.</summary>
+    /// <param name="given">These options are left out.</param>
+    public async Task ApplyAsync(SidecarHost sidecar, string module, GivenOption[] given, CancellationToken cancellationToken)
+    {
+        var prefix = $"mgr/{module}/";
+        var ofModule =
+            from section in (string[])["global", "mgr", $"mgr.{manager}"]
+            from row in rows
+            where row.Section == section && row.Mask.Length == 0 && row.Name.StartsWith(prefix, StringComparison.Ordinal)
+            select (Path: row.Name[prefix.Length..].Split('/'), row.Value);
+        foreach (var (path, value) in ofModule)
+        {
+            var name = path switch
+            {
+                [.., "sandbox"] => null, // It grants access to the managers' hosts, and not to this one.
+                [.., var option] when given.Any(other => other.Name == option) => null,
+                [var option] => option,
+                [var localized, var option] when localized == manager => $"{SidecarOptions.ManagerId}/{option}",
+                _ => null,
+            };
+            await (name is null ? Task.CompletedTask : SetAsync(sidecar, prefix + name, value, cancellationToken));
+        }
+    }
+
+    private static async Task SetAsync(SidecarHost sidecar, string name, string value, CancellationToken cancellationToken)
+    {
+        var command = new JsonObject { ["prefix"] = "config set", ["who"] = "mgr", ["name"] = name, ["value"] = value, ["force"] = true };
+        var result = await sidecar.ExecuteAsync(new CommandRequest(command, default, CommandCaller.Local), cancellationToken);
+        if (!result.IsSuccess)
+        {
+            throw new CommandLineException($"cannot use the cluster's value of {name}: {result.Status}", ExitCode.Failure);
+        }
+    }
+}
