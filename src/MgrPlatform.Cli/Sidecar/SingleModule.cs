@@ -24,7 +24,8 @@ internal sealed class SingleModule(SidecarHost sidecar, string module, WaitIndic
     public async Task<CommandResult> SendAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         using var wait = waits.Begin($"'{command["prefix"]}' to finish");
-        var result = await sidecar.ExecuteAsync(new CommandRequest(command, input, CommandCaller.Local), cancellationToken);
+        var caller = CommandCaller.Local with { Origin = "mgrp run" };
+        var result = await sidecar.ExecuteAsync(new CommandRequest(command, input, caller), cancellationToken);
         var pointer = $"see 'ceph module actions {module}'";
         if (!result.Status.Contains(pointer, StringComparison.Ordinal))
         {

@@ -12,7 +12,7 @@ internal sealed class CommandsInFlight(TimeProvider time)
     private long _lastId;
 
     public Task<CommandResult> Track(CommandRequest request, Task<CommandResult> reply) =>
-        reply.IsCompleted ? reply : TrackAsync($"mgr_command({request.Prefix}) of {request.Caller.Entity}", reply);
+        reply.IsCompleted ? reply : TrackAsync($"mgr_command({request.Prefix}) of {request.Caller.Name}", reply);
 
     public CommandResult Reply(CommandCall call) => new(0, call.JsonAnyway(json =>
     {

@@ -77,7 +77,7 @@ internal sealed class ActionTriggers(CallerSessions sessions, ModuleCommandTable
             .Where(command => session == 0 || command.Key == session)
             .Select(static command => command.Value)
             .FirstOrDefault(command => commands.Table.Find(command.Prefix)?.Owner == agent.Name);
-        return request is null ? null : $"command '{request.Prefix}' by {request.Caller.Entity}";
+        return request is null ? null : $"command '{request.Prefix}' by {request.Caller.Name}";
     }
 
     private string? RemoteCall(ModuleAgent agent)

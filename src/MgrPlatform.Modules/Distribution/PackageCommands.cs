@@ -157,7 +157,7 @@ internal sealed class PackageCommands(
             "module index rm" => new(await RemoveIndexAsync(cancellationToken)),
             _ => new PackageOutcome(await ChangeTrustAsync(request, client, cancellationToken)),
         };
-        var line = $"{request.Caller.Entity}, {request.Prefix}: {outcome.ToAuditLine()}";
+        var line = $"{request.Caller.Name}, {request.Prefix}: {outcome.ToAuditLine()}";
         env.Backend.WriteClusterLog(new ClusterLogEntry("audit", "info", line));
         return outcome.Failure is { } failure
             ? CommandResult.Failure(Errno.Invalid, $"{failure}\n{outcome.ToText().TrimEnd()}")

@@ -100,7 +100,7 @@ internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, Act
         }
 
         var subcommand = request.Prefix.Split(' ')[^1];
-        actions.Add(module, $"command '{request.Prefix}' by {request.Caller.Entity}", $"job {subcommand} {id}", ModuleAction.Succeeded);
+        actions.Add(module, $"command '{request.Prefix}' by {request.Caller.Name}", $"job {subcommand} {id}", ModuleAction.Succeeded);
         var jobs = await driver.ListAsync([agent], cancellationToken);
         var note = jobs.Exists(status => status.Job.Id == id && status.WaitingFor == JobStatus.ActMode)
             ? $", but it waits, because the module is in observe mode; to let it continue, run: {modes.ActCommand(module)}"
