@@ -3,7 +3,6 @@ using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Monitors;
-using MgrPlatform.Commands;
 using MgrPlatform.Configuration.CommandLines;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -16,19 +15,8 @@ public static class ClusterConnector
     /// <exception cref="ClientException">There is no usable ceph.conf.</exception>
     public static CephConfiguration FindConfiguration(CephArguments arguments)
     {
-        var (connection, directory) = ClusterChoice.Make(arguments, Console.Error, needsMonitors: true);
-        var named = arguments.Directory ?? arguments.AdminSocket;
-        if (connection is not null || (named is null && directory is not { HasSocket: true }))
-        {
-            // Without any configuration, DNS may still have the monitors.
-            return CephConfiguration.Load(ClusterConfiguration.Source(connection ?? arguments.Connection));
-        }
-
-        var path = named ?? directory!.Shown(Environment.CurrentDirectory);
-        var message = directory is { IsSidecar: true }
-            ? $"{path} belongs to a sidecar; send it commands with 'mgrp ceph --dir {ShellWords.Quote(path)}'"
-            : $"{path} is not a running dev cluster; name a cluster's configuration file with -c";
-        throw new CommandLineException(message, named is null ? ExitCode.Failure : ExitCode.Usage);
+        var connection = ClusterChoice.Make(arguments, Console.Error, needsMonitors: true).RequireConnection(arguments);
+        return CephConfiguration.Load(ClusterConfiguration.Source(connection));
     }
 
     /// <param name="options">Connection options of <c>mgrp ceph</c>, such as <c>--conf FILE</c>.</param>

@@ -4,6 +4,7 @@ namespace MgrPlatform.CephTool;
 public sealed record ClusterDirectory(string FullPath)
 {
     public const string DefaultName = ".mgrp";
+    public const string LockName = "lock";
 
     /// <summary>The default socket path. If it is too long for a Unix socket, <see cref="ClusterFile"/> has the actual path.</summary>
     public string AdminSocket => Path.Combine(FullPath, "mgr.x.asok");
@@ -18,6 +19,10 @@ public sealed record ClusterDirectory(string FullPath)
 
     /// <summary>Its process is running, or was killed.</summary>
     public bool HasSocket => File.Exists(FindAdminSocket());
+
+    /// <summary>A dev cluster or a sidecar has been started in it, or may have been. Users also create it for their own files.</summary>
+    public bool IsUsed =>
+        File.Exists(Path.Combine(FullPath, LockName)) || File.Exists(ClusterFile) || HasSocket || IsSidecar || !IsReadable();
 
     /// <summary>Returns the path of the admin socket. The socket may not exist.</summary>
     public string FindAdminSocket() =>

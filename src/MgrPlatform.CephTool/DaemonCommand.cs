@@ -26,7 +26,7 @@ internal static class DaemonCommand
 
         var socket = name.Contains('/', StringComparison.Ordinal)
             ? name
-            : FindSocket(name, ClusterChoice.Make(arguments, Console.Error, needsMonitors: true).Connection ?? arguments.Connection);
+            : FindSocket(name, ClusterChoice.Make(arguments, Console.Error, needsMonitors: true).RequireConnection(arguments));
         var rest = arguments with { Words = arguments.Words[2..], AdminSocket = socket };
         return CephCommand.AskSocketAsync(rest, ClusterConnection.Open(rest, directory: null), cancellationToken);
     }

@@ -1,3 +1,4 @@
+using MgrPlatform.CephTool;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.DevHost;
@@ -15,7 +16,7 @@ public static class ClusterLock
         try
         {
             Directory.CreateDirectory(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-            return new FileStream(Path.Combine(directory, "lock"), new FileStreamOptions
+            return new FileStream(Path.Combine(directory, ClusterDirectory.LockName), new FileStreamOptions
             {
                 Mode = FileMode.OpenOrCreate,
                 Access = FileAccess.ReadWrite,

@@ -1,6 +1,7 @@
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Clusters;
 
@@ -36,8 +37,25 @@ internal sealed record ClusterChoice(ConnectionArguments? Connection, ClusterDir
         directories.RemoveAll(directory => needsMonitors && directory.IsSidecar);
         var configured = FindConfigured(connection);
         var choice = Choose(directories.FirstOrDefault(), connection, configured is not null);
-        choice.Announce(directories, configured, notes);
+        choice.Announce(directories.FindAll(static directory => directory.IsUsed), configured, notes);
         return choice;
+    }
+
+    /// <summary>For a command that needs a ceph.conf. Without any configuration, DNS may still have the monitors.</summary>
+    /// <exception cref="CommandLineException">The choice is a socket, a sidecar or a stopped dev cluster.</exception>
+    public ConnectionArguments RequireConnection(CephArguments arguments)
+    {
+        var named = arguments.Directory ?? arguments.AdminSocket;
+        if (Connection is not null || (named is null && Directory is not { IsUsed: true }))
+        {
+            return Connection ?? arguments.Connection;
+        }
+
+        var path = named ?? Directory!.Shown(Environment.CurrentDirectory);
+        var message = Directory is { IsSidecar: true }
+            ? $"{path} belongs to a sidecar; send it commands with 'mgrp ceph --dir {ShellWords.Quote(path)}'"
+            : $"{path} is not a running dev cluster; name a cluster's configuration file with -c";
+        throw new CommandLineException(message, named is null ? ExitCode.Failure : ExitCode.Usage);
     }
 
     private static ClusterChoice Of(ClusterDirectory directory, ConnectionArguments connection) =>
@@ -49,8 +67,9 @@ internal sealed record ClusterChoice(ConnectionArguments? Connection, ClusterDir
     {
         var dev = directory is null ? new ClusterChoice(Connection: null) : Of(directory, connection);
 
-        // A killed dev cluster leaves its socket behind. Its user may not know that it is gone, so no other cluster takes its place.
-        if (dev.Connection is not null || (directory is { HasSocket: true } && !connection.NamesCluster))
+        // The user may not know that a dev cluster or a sidecar has stopped, so no other cluster takes its place. Options such as --id
+        // are for a dev cluster too, but never for a sidecar's socket.
+        if (directory is { IsUsed: true } && !(directory.IsSidecar && connection.NamesCluster))
         {
             return dev;
         }

@@ -1,3 +1,5 @@
+using MgrPlatform.DevHost;
+
 namespace MgrPlatform.Cli.Tests.Ceph;
 
 /// <summary>No configuration file exists, so the error shows which one was chosen.</summary>
@@ -13,14 +15,19 @@ public sealed class ClusterChoiceTests : IDisposable
     [Theory]
     [Trait("tier", "slow")]
     [InlineData("ceph{0} status")]
+    [InlineData("ceph{0} --id admin status")]
     [InlineData("fs status{0}")]
     [InlineData("snapshot -o saved{0}")]
     [InlineData("guard osd out 1{0}")]
     public async Task Subcommands_choose_alike_and_name_their_choice(string template)
     {
         var line = template.Replace("{0}", "", StringComparison.Ordinal);
+        Assert.Matches("^.*found: other.conf", await RunAsync(line)); // No cluster has used the directory.
+
+        ClusterLock.Take(_dev.FullPath).Dispose();
         Assert.Matches(
-            "^mgrp: using the cluster of other.conf, not the stopped dev cluster in .mgrp;.*\n.*found: other.conf", await RunAsync(line));
+            "^mgrp: using the stopped dev cluster in .mgrp, not the cluster of other.conf;.*\n.*(no cluster is|not a) running",
+            await RunAsync(line));
 
         await File.WriteAllTextAsync(_dev.AdminSocket, "", TestContext.Current.CancellationToken); // It was killed.
         Assert.Matches("\n.*.mgrp is (no longer|not a) running", await RunAsync(line));
@@ -29,6 +36,24 @@ public sealed class ClusterChoiceTests : IDisposable
         Assert.Matches(
             "^mgrp: using the dev cluster in .mgrp, not the cluster of other.conf;.*\n.*found: .mgrp/ceph.conf", await RunAsync(line));
         Assert.Matches("^.*found: .mgrp/ceph.conf", await RunAsync(template.Replace("{0}", " --dir .mgrp", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_daemon_of_another_cluster_does_not_replace_that_of_a_stopped_dev_cluster()
+    {
+        ClusterLock.Take(_dev.FullPath).Dispose();
+
+        Assert.Contains(".mgrp is not a running dev cluster", await RunAsync("ceph daemon mon.a mon_status"), StringComparison.Ordinal);
+        Assert.Matches("^.*found: named.conf", await RunAsync("ceph -c named.conf status"));
+    }
+
+    [Fact]
+    public async Task A_stopped_sidecar_keeps_its_commands_but_not_those_that_need_monitors()
+    {
+        Directory.CreateDirectory(_dev.SidecarStore);
+
+        Assert.Contains("the sidecar in .mgrp is not running", await RunAsync("ceph mgr module disable a"), StringComparison.Ordinal);
+        Assert.Matches("^.*found: other.conf", await RunAsync("snapshot -o saved"));
     }
 
     [Fact]
