@@ -128,7 +128,8 @@ public static class CephCommand
         }
 
         var input = arguments.TypedInput ?? await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
-        var printer = new ReplyPrinter(format, arguments);
+        using var file = ReplyFile.Open(arguments);
+        var printer = new ReplyPrinter(format, arguments, file);
         if (LogFollower.IsRequested(command) && !Console.IsOutputRedirected && !Console.IsInputRedirected)
         {
             // Only for a person: a script gets one reply from a socket, and must not begin to wait forever.

@@ -72,6 +72,24 @@ public static class Posix
     /// <summary>Creates a hard link. After a failure, the errno is the last P/Invoke error.</summary>
     public static bool TryLink(string existing, string created) => Libc.Link(existing, created) == 0;
 
+    /// <summary>Renames a file over another, whose mode it takes. It also takes the owner, if this process may give it away.</summary>
+    public static void ReplaceFile(string fresh, string path)
+    {
+        if (TryStat(path, followLink: true) is { IsFile: true } old && TryStat(fresh) is { } own)
+        {
+            using var file = File.OpenHandle(fresh);
+            _ = Accounts.TryChangeOwner(file, old.Owner, old.Group);
+
+            // Some file systems give all files one mode, and refuse to set it.
+            if (own.Mode != old.Mode)
+            {
+                File.SetUnixFileMode(file, (UnixFileMode)(old.Mode & 0x1FF));
+            }
+        }
+
+        File.Move(fresh, path, overwrite: true);
+    }
+
     /// <summary>Whether a path is a directory or is below it. Compares the text only, so both must be normalized.</summary>
     public static bool IsWithin(string path, string directory) =>
         path == directory || directory == "/" || path.StartsWith(directory + "/", StringComparison.Ordinal);

@@ -57,7 +57,7 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
     {
         var format = ReplyFormat.Parse(arguments.Format, arguments.Templates);
         var input = arguments.TypedInput ?? await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
-        await using var file = OutputFile.Open(arguments);
+        using var file = ReplyFile.Open(arguments);
         var printer = new CephCliPrinter(format, file, stdout, stderr, !Console.IsOutputRedirected) { IsPiped = arguments.IsPiped };
         var words = TargetedCommand.Find(arguments.Words);
         if (words.Words.IsEmpty)

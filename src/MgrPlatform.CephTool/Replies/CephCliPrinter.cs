@@ -11,7 +11,7 @@ namespace MgrPlatform.CephTool.Replies;
 /// The output file, or null for <paramref name="stdout"/>. The caller opens it before sending a command, so that an unwritable
 /// path fails first.
 /// </param>
-internal sealed class CephCliPrinter(ReplyFormat format, Stream? file, Stream stdout, TextWriter stderr, bool isTerminal)
+internal sealed class CephCliPrinter(ReplyFormat format, ReplyFile? file, Stream stdout, TextWriter stderr, bool isTerminal)
 {
     // Smaller output is printed with one write. Larger output, such as that of 'pg dump', is not copied.
     private const int MaxCopySize = 1024 * 1024;
@@ -29,7 +29,7 @@ internal sealed class CephCliPrinter(ReplyFormat format, Stream? file, Stream st
         var output = result.IsSuccess ? format.Render(result.Output, out note) : result.Output;
         if (file is not null)
         {
-            await file.WriteAsync(output, cancellationToken);
+            file.Write(output, result.IsSuccess);
         }
         else
         {

@@ -4,7 +4,8 @@ using MgrPlatform.Commands;
 namespace MgrPlatform.CephTool.Replies;
 
 /// <summary>Prints a reply in the requested format. The output goes to stdout or a file, and the status goes to stderr.</summary>
-internal sealed class ReplyPrinter(ReplyFormat format, CephArguments arguments)
+/// <param name="file">Null for stdout.</param>
+internal sealed class ReplyPrinter(ReplyFormat format, CephArguments arguments, ReplyFile? file)
 {
     /// <returns>The exit code: the command's errno, as in Ceph's CLI.</returns>
     public async Task<int> PrintAsync(CommandResult result, CancellationToken cancellationToken)
@@ -13,12 +14,12 @@ internal sealed class ReplyPrinter(ReplyFormat format, CephArguments arguments)
         {
             // A host reports an interrupted command as ECANCELED, which is also the exit code for findings.
             cancellationToken.ThrowIfCancellationRequested();
-            await WriteAsync(result.Output, cancellationToken);
+            await WriteAsync(result.Output, isSuccess: false, cancellationToken);
             await Console.Error.WriteLineAsync($"Error {ErrnoName.Of(result.Code)}: {result.Status}");
             return Math.Abs(result.Code) & 0xff; // An exit code has 8 bits, which is enough for every errno.
         }
 
-        await WriteAsync(format.Render(result.Output, out var note), cancellationToken);
+        await WriteAsync(format.Render(result.Output, out var note), isSuccess: true, cancellationToken);
         foreach (var line in new[] { result.Status, note }.Where(static line => line.Length > 0))
         {
             await Console.Error.WriteLineAsync(line);
@@ -27,12 +28,11 @@ internal sealed class ReplyPrinter(ReplyFormat format, CephArguments arguments)
         return ExitCode.Success;
     }
 
-    private async Task WriteAsync(ReadOnlyMemory<byte> output, CancellationToken cancellationToken)
+    private async Task WriteAsync(ReadOnlyMemory<byte> output, bool isSuccess, CancellationToken cancellationToken)
     {
-        await using var file = OutputFile.Open(arguments);
         if (file is not null)
         {
-            await file.WriteAsync(output, cancellationToken);
+            file.Write(output, isSuccess);
         }
         else if (!output.IsEmpty)
         {

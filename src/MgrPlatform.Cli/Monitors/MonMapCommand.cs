@@ -47,6 +47,7 @@ internal static class MonMapCommand
 
         try
         {
+            using var extracted = to is null ? null : new OutputFile(to);
             using var monitor = StoppedMonitor.Open(new MonitorDirectory(data));
             var lost = monitor.Map.Ranks.Except(keep).ToList();
             var now = UTime.From(DateTimeOffset.UtcNow);
@@ -60,11 +61,7 @@ internal static class MonMapCommand
                 old = monitor.Replace(File.ReadAllBytes(from), now);
             }
 
-            if (to is not null)
-            {
-                File.WriteAllBytes(to, WireWriter.Encode(monitor.Map));
-            }
-
+            extracted?.Write(WireWriter.Encode(monitor.Map));
             Show(monitor, output);
             if (old is not null)
             {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Cli.Packages;
@@ -35,7 +36,7 @@ internal static class PackageSubcommands
                 var index = PackageIndex.Of(parsed.GetRequiredValue(folder));
                 var file = Path.GetFullPath(Path.Combine(parsed.GetRequiredValue(folder), PackageIndex.FileName));
                 await File.WriteAllBytesAsync(file + ".new", index.ToJson(), cancellationToken);
-                File.Move(file + ".new", file, overwrite: true); // Replace it atomically, because a web server may be serving it.
+                Posix.ReplaceFile(file + ".new", file); // Replace it atomically, because a web server may be serving it.
                 return $"Packages in {file}: {index.Modules.Count}\n\n  ceph module index set URL    (or its path on the manager hosts)";
             });
     }

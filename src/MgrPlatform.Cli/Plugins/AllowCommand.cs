@@ -95,7 +95,8 @@ internal static class AllowCommand
                 return (false, refusals);
             }
 
-            File.WriteAllBytes(file, after);
+            using var output = new OutputFile(file);
+            output.Write(after);
             print($"Changed {file}:");
             foreach (var line in ManifestEditor.Compare(before, after))
             {

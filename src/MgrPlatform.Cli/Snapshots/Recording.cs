@@ -5,7 +5,7 @@ using MgrPlatform.Snapshots;
 namespace MgrPlatform.Cli.Snapshots;
 
 /// <summary>The file of <c>--record</c>: a snapshot from before the module starts, and the replies that the module then gets.</summary>
-internal sealed class Recording(string path, SnapshotContent content, ReplyRecorder recorder)
+internal sealed class Recording(string path, SnapshotContent content, ReplyRecorder recorder, bool mayHaveSecrets)
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(60);
 
@@ -38,11 +38,12 @@ internal sealed class Recording(string path, SnapshotContent content, ReplyRecor
             throw new CommandLineException("--record needs a file name, because the module's output goes to standard output");
         }
 
-        new SnapshotOutput(path).Dispose(); // A bad path fails now, and not at the end of the session.
+        new OutputFile(path).Dispose(); // A bad path fails now, and not at the end of the session.
         await using var client = await connect();
         var capture = new ClusterCapture(client, ReplyTimeout, static line => Console.Error.WriteLine($"mgrp: {line}"));
         var cluster = await capture.ReadAsync(cancellationToken);
-        return new Recording(path, SnapshotContent.Of(cluster, anonymize: false), new ReplyRecorder(cluster, module, chosen));
+        return new Recording(
+            path, SnapshotContent.Of(cluster, anonymize: false), new ReplyRecorder(cluster, module, chosen), chosen.Length > 0);
     }
 
     /// <summary>Writes the file. This needs no connection to the cluster.</summary>
@@ -51,8 +52,8 @@ internal sealed class Recording(string path, SnapshotContent content, ReplyRecor
         var snapshot = recorder.AddTo(content.Snapshot);
         using var archive = new MemoryStream();
         SnapshotWriter.Write(archive, snapshot, content.Documents);
-        using var output = new SnapshotOutput(path);
-        output.Write(archive);
+        using var output = new OutputFile(path);
+        output.Write(archive.GetBuffer().AsMemory(0, (int)archive.Length), isPrivate: mayHaveSecrets);
         SnapshotCommand.PrintSummary(path, archive.Length, snapshot, Console.Error);
     }
 }

@@ -1,78 +1,42 @@
 namespace MgrPlatform.Cli.Snapshots;
 
-/// <summary>
-/// The file that <c>-o</c> names. It is opened before the cluster is read, so that a bad path fails at once, but an existing file is
-/// changed only when the new content is complete.
-/// </summary>
+/// <summary>The file that <c>-o</c> names, or standard output.</summary>
 internal sealed class SnapshotOutput : IDisposable
 {
     public const string StandardOutput = "-";
 
-    private readonly string _path;
-    private readonly Stream _stream;
-    private bool _deleteOnDispose;
+    private readonly OutputFile? _file;
 
-    /// <exception cref="CommandLineException">It cannot be opened.</exception>
+    /// <exception cref="CommandLineException">It cannot be written.</exception>
     public SnapshotOutput(string path)
     {
-        _path = path;
-        if (path == StandardOutput)
+        if (path == StandardOutput && !Console.IsOutputRedirected)
         {
-            _stream = Console.IsOutputRedirected
-                ? Console.OpenStandardOutput()
-                : throw new CommandLineException("a snapshot is binary data; redirect standard output, or name a file with -o");
-            return;
+            throw new CommandLineException("a snapshot is binary data; redirect standard output, or name a file with -o");
         }
 
-        try
-        {
-            _deleteOnDispose = !Path.Exists(path);
-            _stream = new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            throw CannotWrite(error);
-        }
+        _file = path == StandardOutput ? null : new OutputFile(path);
     }
 
     /// <exception cref="CommandLineException">The write fails, for example because the disk is full.</exception>
     public void Write(MemoryStream content)
     {
+        if (_file is not null)
+        {
+            _file.Write(content.GetBuffer().AsMemory(0, (int)content.Length));
+            return;
+        }
+
         try
         {
-            content.WriteTo(_stream);
-            if (_stream.CanSeek && _stream.Length > content.Length)
-            {
-                _stream.SetLength(content.Length);
-            }
-
-            _deleteOnDispose = false;
+            using var stdout = Console.OpenStandardOutput();
+            content.WriteTo(stdout);
         }
         catch (IOException error)
         {
-            throw CannotWrite(error);
+            throw new CommandLineException($"cannot write to standard output: {error.Message}", ExitCode.Failure);
         }
     }
 
-    public void Dispose()
-    {
-        _stream.Dispose();
-        if (_deleteOnDispose)
-        {
-            File.Delete(_path);
-        }
-    }
-
-    private CommandLineException CannotWrite(Exception error)
-    {
-        var reason = error switch
-        {
-            _ when Directory.Exists(_path) => "it is a directory",
-            ArgumentException => "it is not a file name",
-            DirectoryNotFoundException => "its directory does not exist",
-            UnauthorizedAccessException => "permission denied",
-            _ => error.Message,
-        };
-        return new CommandLineException($"cannot write '{_path}': {reason}", ExitCode.Failure);
-    }
+    public void Dispose() => _file?.Dispose();
 }

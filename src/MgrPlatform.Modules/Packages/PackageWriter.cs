@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Packages;
@@ -73,7 +74,7 @@ public static class PackageWriter
                 }
             }
 
-            File.Move(fresh, path, overwrite: true);
+            Posix.ReplaceFile(fresh, path);
         }
         finally
         {

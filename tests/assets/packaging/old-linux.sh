@@ -57,7 +57,6 @@ as_user() {
 
   step "mgrp run"
   mgrp ceph auth get-or-create client.mgrp mon 'allow r' mgr 'allow r' -o mgrp.keyring
-  chmod 600 mgrp.keyring
   mgrp ceph osd pool create risky 8
   mgrp ceph osd pool set risky min_size 1
   soon says 'POOL_MIN_SIZE.*risky' mgrp run --id mgrp -k mgrp.keyring checkup
