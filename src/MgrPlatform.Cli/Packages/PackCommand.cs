@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MgrPlatform.Cli.Plugins;
+using MgrPlatform.Linux;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 
@@ -79,6 +80,7 @@ internal sealed class PackCommand
         var found = await files.CollectAsync(_start.Run.PythonOf(parsed), cancellationToken);
         LoadReport.Print(plugin.Name, new LoadResult(Problem: null) { Notes = [.. files.Warnings] });
         files.RefuseSecrets();
+        await files.RefusePrivateFilesAsync(cancellationToken);
 
         // An earlier package of this version is replaced only by one that loads.
         var package = PackageWriter.Write(files.Packed, found, files.Scratch);
@@ -91,7 +93,7 @@ internal sealed class PackCommand
         var destination = Path.Combine(folder, Path.GetFileName(package));
         Directory.CreateDirectory(folder);
         File.Move(package, destination + ".new", overwrite: true); // This may be a copy, and the directory may be served meanwhile.
-        File.Move(destination + ".new", destination, overwrite: true);
+        Posix.ReplaceFile(destination + ".new", destination);
         var summary = PackageSubcommands.Describe(destination, $"{found.Count} files");
         return new FileInfo(destination).Length > PackageContents.MaxStoredBytes ? $"{summary}\n\n{DescribeLargest(found)}" : summary;
     }

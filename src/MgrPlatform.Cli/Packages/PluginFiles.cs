@@ -77,6 +77,10 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         }
     }
 
+    /// <inheritdoc cref="PrivateFiles.RefuseAsync" path="/exception"/>
+    public Task RefusePrivateFilesAsync(CancellationToken cancellationToken) => new PrivateFiles(plugin, ReadIgnoreFile())
+        .RefuseAsync(_files.Sources.ExceptBy(AllowedKeys, static file => file.Key).ToDictionary(), cancellationToken);
+
     public void Dispose() => _scratch.Delete(recursive: true);
 
     private static CommandLineException Failure(string message) => new(message, ExitCode.Failure);

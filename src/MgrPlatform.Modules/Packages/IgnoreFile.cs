@@ -14,7 +14,7 @@ public sealed class IgnoreFile
     private readonly List<Rule> _rules = [];
 
     /// <exception cref="InvalidDataException">A pattern is invalid.</exception>
-    public IgnoreFile(string text)
+    public IgnoreFile(string text, string name = Name)
     {
         foreach (var (index, line) in text.ReplaceLineEndings("\n").Split('\n').Index())
         {
@@ -24,18 +24,18 @@ public sealed class IgnoreFile
             }
             catch (Exception error) when (error is ArgumentException or NotSupportedException)
             {
-                throw new InvalidDataException($"{Name}, line {index + 1}: the pattern is invalid or too long");
+                throw new InvalidDataException($"{name}, line {index + 1}: the pattern is invalid or too long");
             }
         }
     }
 
     /// <exception cref="InvalidDataException">The file is too long, or a pattern is invalid.</exception>
-    public static IgnoreFile Read(string folder)
+    public static IgnoreFile Read(string folder, string name = Name)
     {
-        var file = new FileInfo(Path.Combine(folder, Name));
+        var file = new FileInfo(Path.Combine(folder, name));
         return file is { Exists: true, Length: > MaximumLength }
             ? throw new InvalidDataException($"{file.FullName} is longer than {MaximumLength} bytes")
-            : new IgnoreFile(file.Exists ? File.ReadAllText(file.FullName) : "");
+            : new IgnoreFile(file.Exists ? File.ReadAllText(file.FullName) : "", name);
     }
 
     /// <summary>The last matching pattern decides. The caller does not enter a directory that is excluded.</summary>
