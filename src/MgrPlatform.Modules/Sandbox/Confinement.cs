@@ -76,7 +76,7 @@ public sealed class Confinement
     ];
 
     /// <summary>The entry is behind a link that leaves the plugin for a place that the manifest does not grant.</summary>
-    internal bool Denies(FolderEntry entry) => entry.RealPath is { } real && !ReadableRoots.Any(root => Posix.IsWithin(real, root));
+    internal bool Denies(FolderEntry entry) => entry.RealPath is { } real && !IsGranted(real);
 
     /// <summary>Adds a likely cause to a load error. Runtimes report a link that they cannot follow as a missing module.</summary>
     internal string NameDeniedLink(string error)
@@ -114,13 +114,14 @@ public sealed class Confinement
         // A directory that does not exist gets no rule, so the module must be reloaded once the disk allows creating it.
         string[] missing = Directory.Exists(data) ? [] : [data];
         var hasNetwork = !Sandbox.Connect.IsEmpty || !Sandbox.Listen.IsEmpty;
-        string[] network = hasNetwork ? [.. RuntimePaths.Network, .. RuntimePaths.CertificatesOf(plan.InterpreterFiles)] : [];
-        Files = GrantedFiles.Of([.. Sandbox.Read.Paths, .. Sandbox.Write.Paths, .. network, .. missing]);
+        var network = hasNetwork ? RuntimePaths.Network : [];
+        var certificates = hasNetwork ? FindCertificates(plan.InterpreterFiles) : CaFiles.None;
+        Files = new GrantedFiles([.. Sandbox.Read.Paths, .. Sandbox.Write.Paths, .. network, .. missing], certificates);
         Rules.AllowReading([.. RuntimePaths.System, .. RuntimePaths.CodeOf(Plugin, plan, _options)], mayExecute: true);
         var openSsl = new OpenSslFiles(environment, plan.InterpreterFiles.OpenSsl);
         var timeZones = RuntimePaths.TimeZonesOf(plan.InterpreterFiles);
-        Rules.AllowReading([.. RuntimePaths.Settings, .. timeZones, .. openSsl.Files, .. network], mayExecute: false);
-        Rules.AllowListing(openSsl.Directories);
+        Rules.AllowReading([.. RuntimePaths.Settings, .. timeZones, .. openSsl.Files, .. network, .. certificates.Files], mayExecute: false);
+        Rules.AllowListing([.. openSsl.Directories, .. certificates.Directories]);
         Rules.AllowReading(Sandbox.Read.Paths, Sandbox.Programs);
         Rules.AllowWriting([data, "/dev/null", .. Sandbox.Write.Paths], Sandbox.Programs);
         Rules.AllowConnecting(runDirectory);
@@ -210,4 +211,19 @@ public sealed class Confinement
         _log.Write(LogLevel.Warning, "host", message);
         return message;
     }
+
+    /// <summary>A CA that the module cannot read shows only as a failed TLS handshake, so the log must name it.</summary>
+    private CaFiles FindCertificates(InterpreterFiles interpreter)
+    {
+        var certificates = new CaFiles(RuntimePaths.CertificatesOf(interpreter));
+        foreach (var path in certificates.WithKeys.Where(path => Kernel.ConfinesFiles && !IsGranted(path)))
+        {
+            _log.Write(LogLevel.Warning, "host", ModuleText.OneLine(
+                $"the sandbox hides the CA file {path}, because it contains a private key; move the key to another file"));
+        }
+
+        return certificates;
+    }
+
+    private bool IsGranted(string realPath) => ReadableRoots.Any(root => Posix.IsWithin(realPath, root));
 }

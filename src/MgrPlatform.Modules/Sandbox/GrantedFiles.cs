@@ -3,20 +3,19 @@ using MgrPlatform.Linux;
 
 namespace MgrPlatform.Modules.Sandbox;
 
-/// <summary>The files that a sandbox's paths named at one moment.</summary>
-internal sealed class GrantedFiles(ImmutableArray<(string Path, Posix.FileIdentity Identity)> files)
+/// <summary>The files that a sandbox's paths named, and the CA certificates that existed, at one moment.</summary>
+internal sealed class GrantedFiles(string[] paths, CaFiles certificates)
 {
-    public static GrantedFiles None { get; } = new([]);
+    public static GrantedFiles None { get; } = new([], CaFiles.None);
 
-    private ImmutableArray<(string Path, Posix.FileIdentity Identity)> Files => files;
+    private ImmutableArray<(string Path, Posix.FileIdentity Identity)> Files { get; } =
+        [.. paths.Concat(certificates.Files).Select(static path => (path, Posix.IdentityOf(path)))];
 
-    public static GrantedFiles Of(IEnumerable<string> paths) => new([.. paths.Select(static path => (path, Posix.IdentityOf(path)))]);
+    public GrantedFiles Refresh() => new(paths, certificates.Refresh());
 
-    public GrantedFiles Refresh() => Of(files.Select(static file => file.Path));
-
-    public bool IsSameAs(GrantedFiles other) => files.SequenceEqual(other.Files);
+    public bool IsSameAs(GrantedFiles other) => Files.SequenceEqual(other.Files);
 
     /// <summary>The paths that now name a file which they did not name earlier.</summary>
     public IEnumerable<string> NewSince(GrantedFiles earlier) =>
-        files.Except(earlier.Files).Where(static file => file.Identity != default).Select(static file => file.Path);
+        Files.Except(earlier.Files).Where(static file => file.Identity != default).Select(static file => file.Path);
 }

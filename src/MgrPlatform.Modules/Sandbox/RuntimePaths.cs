@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
@@ -7,7 +6,7 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Sandbox;
 
 /// <summary>What every sandboxed module may read, because its runtime needs it.</summary>
-internal static partial class RuntimePaths
+internal static class RuntimePaths
 {
     /// <summary>They select files that only a module with a network grant may read.</summary>
     public static string[] CertificateVariables { get; } =
@@ -23,14 +22,9 @@ internal static partial class RuntimePaths
         "/etc/localtime", "/etc/pki/tls/openssl.d", "/etc/crypto-policies", "/etc/mime.types", "/etc/os-release", "/etc/passwd",
         "/etc/group");
 
-    /// <summary>For name resolution and TLS. Tools replace these files while a module runs.</summary>
+    /// <summary>For name resolution. Tools replace these files while a module runs.</summary>
     public static string[] Network { get; } =
-    [
-        "/etc/hosts", "/etc/resolv.conf", "/etc/nsswitch.conf", "/etc/host.conf", "/etc/gai.conf", "/etc/services", "/etc/ssl/certs",
-        "/etc/pki/tls/certs", "/etc/pki/ca-trust",
-        .. CertificateVariables.SelectMany(static name => Environment.GetEnvironmentVariable(name)?.Split(':') ?? [])
-            .Where(Path.IsPathRooted),
-    ];
+        ["/etc/hosts", "/etc/resolv.conf", "/etc/nsswitch.conf", "/etc/host.conf", "/etc/gai.conf", "/etc/services"];
 
     /// <summary>Ceph's modules import mgr_module.py and each other from the directory above.</summary>
     public static string FolderOf(Plugin plugin) => plugin.IsCephPlugin ? Path.GetDirectoryName(plugin.Folder)! : plugin.Folder;
@@ -62,40 +56,17 @@ internal static partial class RuntimePaths
     /// <summary>The interpreter's own time zones.</summary>
     public static string[] TimeZonesOf(InterpreterFiles files) => ExistingOutsideUsr([.. files.TimeZones]);
 
-    /// <summary>
-    /// The interpreter's own CAs, unless <see cref="Network"/> covers them. Each file is granted singly, because private keys may be
-    /// stored next to them.
-    /// </summary>
-    public static IEnumerable<string> CertificatesOf(InterpreterFiles files)
-    {
-        List<string> paths = files.CertificateFile is { } file ? [file] : [];
-        string[] covered = [.. System.Concat(Network).Select(Posix.RealPath).OfType<string>()];
-        if (files.OpenSsl is { } openSsl)
-        {
-            paths.Add(Path.Combine(openSsl, "cert.pem"));
-            var directory = Path.Combine(openSsl, "certs");
-            paths.AddRange(NeedsRule(directory) ? ListHashedCertificates(directory) : []);
-        }
+    /// <summary>The files and directories in which the system, the manager's environment and the interpreter have their CAs.</summary>
+    public static string[] CertificatesOf(InterpreterFiles files) =>
+    [
+        "/etc/ssl/certs", "/etc/pki/tls/certs", "/etc/pki/ca-trust",
+        .. CertificateVariables.SelectMany(static name => Environment.GetEnvironmentVariable(name)?.Split(':') ?? [])
+            .Where(Path.IsPathRooted),
+        .. files.CertificateFile is { } file ? [file] : (string[])[],
+        .. files.OpenSsl is { } openSsl ? [Path.Combine(openSsl, "cert.pem"), Path.Combine(openSsl, "certs")] : (string[])[],
+    ];
 
-        return paths.Where(path => File.Exists(path) && NeedsRule(path));
-
-        bool NeedsRule(string path) => Posix.RealPath(path) is { } real && !Array.Exists(covered, root => Posix.IsWithin(real, root));
-    }
-
-    /// <summary>In a directory of CAs, OpenSSL opens only the files that are named after the hash of a subject.</summary>
-    private static string[] ListHashedCertificates(string directory)
-    {
-        try
-        {
-            return Array.FindAll(Directory.GetFiles(directory), HashedName().IsMatch);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
-    }
-
-    private static bool IsOutsideSystem(string path) => !Array.Exists(System, directory => Posix.IsWithin(path, directory));
+    public static bool IsOutsideSystem(string path) => !Array.Exists(System, directory => Posix.IsWithin(path, directory));
 
     /// <summary>Not the whole prefix, which may be a home directory.</summary>
     private static string[] InstallationOf(string program)
@@ -131,7 +102,4 @@ internal static partial class RuntimePaths
     }
 
     private static string[] Existing(params string[] paths) => Array.FindAll(paths, Path.Exists);
-
-    [GeneratedRegex(@"/[0-9a-f]{8}\.r?[0-9]+$")]
-    private static partial Regex HashedName();
 }

@@ -19,11 +19,12 @@ public sealed class SandboxEnvironmentTests : IDisposable
         CheckAsync("""{"network": {"connect": [443]}}""", expected: "readable,http://proxy.invalid,1");
 
     [Fact]
-    public async Task A_CA_is_readable_even_if_its_file_also_has_a_key()
+    public async Task A_directory_of_CAs_shows_its_certificates_but_not_its_keys()
     {
         var token = TestContext.Current.CancellationToken;
         using var key = System.Security.Cryptography.ECDsa.Create();
-        TestModuleHost.WriteFile(_folder, "certs", "ca.pem", $"certificate\n{key.ExportPkcs8PrivateKeyPem()}");
+        TestModuleHost.WriteFile(_folder, "certs", "ca.pem", "-----BEGIN CERTIFICATE-----");
+        TestModuleHost.WriteFile(_folder, "certs", "ca.key", key.ExportPkcs8PrivateKeyPem());
         File.CreateSymbolicLink($"{_folder}/certs/ca.0", "ca.pem");
         TestModuleHost.WriteFile(_folder, "probe", "plugin.json", """
             {"name": "probe", "language": "python", "sandbox": {"network": {"connect": [443]}}}
