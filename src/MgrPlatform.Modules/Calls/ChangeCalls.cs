@@ -38,13 +38,29 @@ internal sealed class ChangeCalls(
         registry.AfterCalls.Add("send_command", AnnounceTagged);
     }
 
-    private static MissingCapability? NeedsCommand(Plugin plugin, ResolvedCommand command)
+    private MissingCapability? NeedsCommand(Plugin plugin, ResolvedCommand command)
     {
         var prefix = command.Request.Prefix;
-        return plugin.Capabilities.AllowsCommand(prefix)
-            ? null
-            : new($"send '{prefix}'", new("commands", prefix)) { Action = command.IsChange == false ? null : command.Describe() };
+
+        // A command that is not classified for its target counts as a change, unless the entry names exactly that command.
+        if (plugin.Capabilities.EntriesFor(prefix).Any(named => !(command.IsChange ?? named != prefix) || !OnlyReads(named)))
+        {
+            return null;
+        }
+
+        return new($"send '{prefix}'", new("commands", prefix))
+        {
+            Action = command.IsChange == false ? null : command.Describe(),
+            Problem = plugin.Capabilities.Commands.Contains(prefix)
+                ? $"module '{command.Sender.Name}' may not send this '{prefix}', because these arguments make it a change"
+                : null,
+        };
     }
+
+    /// <summary>Whether an entry of the manifest is itself a reading command. The declarations of Ceph's modules are unreliable.</summary>
+    private bool OnlyReads(string named) => commands.Table.Find(named) is { } entry && modules.Find(entry.Module) is { HasManifest: true }
+        ? entry.Declaration.Permission == "r"
+        : CommandNames.AlwaysReads(named);
 
     private static MissingCapability? NeedsRemote(Plugin plugin, JsonElement parameters)
     {

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
@@ -124,7 +125,7 @@ internal sealed class ModuleArguments(IModuleBackend backend, ModuleDirectory mo
     private CommandSignature? FindBuiltIn(CommandTarget target, string prefix) =>
         FindInHost(target, prefix)?.Signature
         ?? CephCommandTable.Find(target, prefix)?.Signature
-        ?? (target.IsDaemon ? null : ChangeRules.FindBuiltIn(prefix)?.Signature);
+        ?? (target.IsDaemon ? null : CommandNames.FindBuiltIn(prefix)?.Signature);
 
     /// <summary>A module cannot relax a built-in command by declaring one of the same name.</summary>
     private CommandEntry? FindInHost(CommandTarget target, string prefix) =>

@@ -32,6 +32,8 @@ public static class CommandNames
 
     private static readonly string[] Others = OtherCommands.Split([',', '\n'], StringSplitOptions.TrimEntries);
 
+    private static readonly string[] Targets = [CephCommandTable.Cluster, CephCommandTable.Module, "mon", "osd", "mds"];
+
     /// <summary>Each known command, and each of its beginnings.</summary>
     private static readonly SortedSet<string> Known = new(
         ((CommandCatalog[])[CommandCatalog.Monitor, CommandCatalog.MonitorTell, CommandCatalog.Manager, CommandCatalog.ManagerTell,
@@ -62,6 +64,20 @@ public static class CommandNames
         var command = Beginnings(entry).LastOrDefault(Known.Contains);
         var advice = command is null ? "" : $"; arguments and wildcards are not part of an entry such as '{command}'";
         return new UnknownCommand($"{problem}, unless another module provides it{advice}", IsMisspelled: false);
+    }
+
+    /// <summary>A command of the monitors, the manager or the module host.</summary>
+    public static CommandEntry? FindBuiltIn(string prefix) =>
+        CommandCatalog.Manager.Table.Find(prefix) ?? CommandCatalog.ModuleHost.Table.Find(prefix)
+            ?? CommandCatalog.Monitor.Table.Find(prefix);
+
+    /// <summary>Whether it is a command of Ceph or mgrp that only reads, on every target and with any of its arguments.</summary>
+    public static bool AlwaysReads(string prefix)
+    {
+        var rows = Targets.Select(target => CephCommandTable.Find(target, prefix)).OfType<CephCommandRow>().ToList();
+        return rows.Count > 0
+            ? rows.All(static row => row.AlwaysReads)
+            : FindBuiltIn(prefix)?.Declaration.Traits.HasFlag(CommandTraits.Write) == false;
     }
 
     private static IEnumerable<string> Beginnings(string prefix)

@@ -50,9 +50,16 @@ public sealed record PluginCapabilities
         Names(Documents, name)
         || (name.Split(' ', 2) is [("device" or "daemon_options" or "pg_stats") and var kind, _] && Names(Documents, kind));
 
-    /// <summary>A prefix is allowed when it or its first words are named: <c>osd pool</c> allows <c>osd pool create</c>.</summary>
-    public bool AllowsCommand(string prefix) =>
-        Commands.Any(named => named == Everything || named == prefix || prefix.StartsWith(named + " ", StringComparison.Ordinal));
+    /// <summary>The entries that name a command or its first words, as <c>osd pool</c> does for <c>osd pool create</c>.</summary>
+    public IEnumerable<string> EntriesFor(string prefix) =>
+        Commands.Where(named => named == Everything || named == prefix || prefix.StartsWith(named + " ", StringComparison.Ordinal));
+
+    /// <summary>An entry that is itself a reading command allows only reads. This knows the commands of Ceph and mgrp only.</summary>
+    public bool AllowsCommand(string prefix) => EntriesFor(prefix).Any(named => Reaches(named, prefix));
+
+    /// <summary>Whether another entry would add nothing. An unknown entry may be a module's reading command, so it covers itself.</summary>
+    public bool CoversCommand(string entry) =>
+        EntriesFor(entry).Any(named => named == entry || (Reaches(named, entry) && CommandNames.FindUnknown(named) is null));
 
     public bool AllowsStoreKey(string key) => Store.Any(named => named == Everything || key.StartsWith(named, StringComparison.Ordinal));
 
@@ -64,7 +71,7 @@ public sealed record PluginCapabilities
     public bool Allows(CapabilityEntry entry) => entry switch
     {
         ("documents", { } name) => AllowsDocument(name),
-        ("commands", { } prefix) => AllowsCommand(prefix),
+        ("commands", { } prefix) => CoversCommand(prefix),
         ("store", { } key) => AllowsStoreKey(key),
         ("remote", { } name) => name.Split('.', 2) is [var module, var method] && AllowsRemote(module, method),
         ("options", { } module) => AllowsOptionsOf(module),
@@ -75,6 +82,8 @@ public sealed record PluginCapabilities
         ("call_routes", null) => CallRoutes,
         _ => false,
     };
+
+    private static bool Reaches(string named, string prefix) => !CommandNames.AlwaysReads(named) || CommandNames.AlwaysReads(prefix);
 
     private static bool Names(ImmutableArray<string> names, string name) => names.Contains(Everything) || names.Contains(name);
 }

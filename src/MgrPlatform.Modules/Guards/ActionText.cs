@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Guards;
 
@@ -16,7 +17,7 @@ internal readonly record struct ActionText(string Line, bool HidesSomething)
     public static ActionText Of(CommandTarget target, CommandRequest request, Func<string, JsonNode?, bool>? isSecret = null)
     {
         var isForDaemon = target.IsDaemon;
-        var builtIn = isForDaemon ? null : ChangeRules.FindBuiltIn(request.Prefix);
+        var builtIn = isForDaemon ? null : CommandNames.FindBuiltIn(request.Prefix);
         var line = new StringBuilder(isForDaemon ? $"tell {ModuleText.Cut(target.Type, 16)}.{ModuleText.Cut(target.Id, 64)} " : "");
         line.Append(ModuleText.Cut(request.Prefix, MaxLineLength));
         var hides = !request.Input.IsEmpty;

@@ -14,14 +14,10 @@ internal static class ChangeRules
         "volumes.subvolume_ls", "volumes.subvolume_info", "volumes.subvolume_getpath",
     ];
 
-    private static readonly string[] Targets = [CephCommandTable.Cluster, CephCommandTable.Module, "mon", "osd", "mds"];
-
-    /// <summary>
-    /// Whether a manifest names anything that observe mode restricts. This is advice and no guarantee, because a named command also
-    /// allows the longer ones that begin with its words.
-    /// </summary>
+    /// <summary>Whether a manifest names anything that observe mode restricts.</summary>
     public static bool DeclaresChanges(PluginCapabilities capabilities) =>
-        capabilities is not { Rados: false, CallRoutes: false, Remote: [], Options: [] } || !capabilities.Commands.All(AlwaysReads);
+        capabilities is not { Rados: false, CallRoutes: false, Remote: [], Options: [] }
+        || !capabilities.Commands.All(CommandNames.AlwaysReads);
 
     /// <param name="declared">The declaration of <paramref name="owner"/>, the module of this host that has the command.</param>
     /// <returns>Null for a command that is not classified.</returns>
@@ -55,7 +51,7 @@ internal static class ChangeRules
             return true; // Since 20.2 any such command can write its output to a file on the daemon's host.
         }
 
-        return !target.IsDaemon && FindBuiltIn(request.Prefix) is { } builtIn
+        return !target.IsDaemon && CommandNames.FindBuiltIn(request.Prefix) is { } builtIn
             ? builtIn.Declaration.Traits.HasFlag(CommandTraits.Write)
             : !FindCephBuiltIn(target, request.Prefix)?.OnlyReads(request.Command);
     }
@@ -64,19 +60,6 @@ internal static class ChangeRules
     public static bool IsChange(string caller, Plugin? callee, string method) =>
         callee?.Name != caller && !(callee is { IsCephPlugin: true } && CephMethodReads.Contains($"{callee.Name}.{method}"));
 
-    /// <summary>A command of the monitors, the manager or the module host.</summary>
-    public static CommandEntry? FindBuiltIn(string prefix) =>
-        CommandCatalog.Manager.Table.Find(prefix) ?? CommandCatalog.ModuleHost.Table.Find(prefix)
-            ?? CommandCatalog.Monitor.Table.Find(prefix);
-
     public static CephCommandRow? FindCephBuiltIn(CommandTarget target, string prefix) =>
         CephCommandTable.Find(target.IsDaemon ? target.Type : CephCommandTable.Cluster, prefix);
-
-    private static bool AlwaysReads(string prefix)
-    {
-        var rows = Targets.Select(target => CephCommandTable.Find(target, prefix)).OfType<CephCommandRow>().ToList();
-        return rows.Count > 0
-            ? rows.All(static row => row.AlwaysReads)
-            : FindBuiltIn(prefix)?.Declaration.Traits.HasFlag(CommandTraits.Write) == false;
-    }
 }

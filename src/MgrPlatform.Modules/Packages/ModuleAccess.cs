@@ -99,7 +99,7 @@ public sealed record ModuleAccess(string Version, PluginCapabilities Capabilitie
     private static bool CoversCommand(PluginCapabilities known, string command) =>
         CommandCatalog.ModuleHost.Table.Find(command)?.Declaration.Traits.HasFlag(CommandTraits.Admin) == true
             ? known.Commands.Contains(command)
-            : known.AllowsCommand(command);
+            : known.CoversCommand(command);
 
     private static bool CoversRemote(PluginCapabilities known, string entry) => entry.Split('.', 2) is [var module, var method]
         ? known.AllowsRemote(module, method)

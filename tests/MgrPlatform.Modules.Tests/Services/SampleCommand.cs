@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Guards;
+using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Tests.Services;
 
@@ -9,7 +9,7 @@ internal static class SampleCommand
     /// <summary>The JSON of a command with a valid value for each required argument.</summary>
     public static string Of(CommandTarget target, string prefix)
     {
-        var signature = CephCommandTable.Find(target, prefix)?.Signature ?? ChangeRules.FindBuiltIn(prefix)?.Signature;
+        var signature = CephCommandTable.Find(target, prefix)?.Signature ?? CommandNames.FindBuiltIn(prefix)?.Signature;
         var command = new JsonObject { ["prefix"] = prefix };
         foreach (var argument in (signature?.Arguments ?? []).Where(static argument => argument.IsRequired))
         {
