@@ -565,7 +565,9 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         """As `mon_command`, raising MonCommandFailed when it fails."""
         answer = HandleCommandResult(*self.mon_command(cmd_dict, inbuf))
         if answer.retval:
-            raise MonCommandFailed("%s failed: %s retval: %d" % (cmd_dict["prefix"], answer.stderr, answer.retval))
+            error = MonCommandFailed("%s failed: %s retval: %d" % (cmd_dict["prefix"], answer.stderr, answer.retval))
+            setattr(error, "_mgrp_errno", -answer.retval)  # read by refused_reply
+            raise error
         return answer
 
     def osd_command(self, cmd_dict: Dict[str, Any], inbuf: Optional[str] = None) -> Tuple[int, str, str]:

@@ -52,6 +52,16 @@ public sealed class RouteTests
     }
 
     [Fact]
+    public async Task A_route_that_is_also_a_command_needs_the_stricter_permission_unless_it_names_one()
+    {
+        await using var host = await FakeModuleHost.StartAsync<Both>();
+
+        var routes = host.Declarations["routes"]!.AsArray().Select(static route => $"{route!["path"]} {route["perm"]}");
+
+        Assert.Equal(["/admin admin", "/named r", "/post rw", "/read r", "/write rw"], routes.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public async Task A_response_that_would_not_fit_in_a_message_fails_alone()
     {
         await using var host = await FakeModuleHost.StartAsync<Served>();
@@ -91,6 +101,29 @@ public sealed class RouteTests
 
         [ModuleRoute("GET", "/huge")]
         public static byte[] Huge() => new byte[13 << 20];
+    }
+
+    private sealed class Both : MgrModule
+    {
+        [ModuleCommand("both admin", Permission = "*")]
+        [ModuleRoute("POST", "/admin")]
+        public static string Admin() => "";
+
+        [ModuleCommand("both named", Permission = "*")]
+        [ModuleRoute("GET", "/named", Permission = "r")]
+        public static string Named() => "";
+
+        [ModuleCommand("both post", Permission = "r")]
+        [ModuleRoute("POST", "/post")]
+        public static string Post() => "";
+
+        [ModuleCommand("both read", Permission = "r")]
+        [ModuleRoute("GET", "/read")]
+        public static string Read() => "";
+
+        [ModuleCommand("both write")]
+        [ModuleRoute("GET", "/write")]
+        public static string Write() => "";
     }
 
     private sealed class Ranged : MgrModule

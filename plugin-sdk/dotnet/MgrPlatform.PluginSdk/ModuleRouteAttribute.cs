@@ -34,7 +34,8 @@ public sealed class ModuleRouteAttribute(string method, string path) : Attribute
 
     /// <summary>
     /// What the API key needs: <c>r</c>, <c>rw</c> or, since version 0.10.0, <c>admin</c>, which only a full key has. The default is
-    /// <c>r</c> for GET, and <c>rw</c> otherwise.
+    /// <c>r</c> for GET, and <c>rw</c> otherwise. If the method is also a command, the default is <c>admin</c> for the command's
+    /// permission <c>*</c>, and <c>rw</c> for any other except <c>r</c>.
     /// </summary>
     public string? Permission { get; init; }
 

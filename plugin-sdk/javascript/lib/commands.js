@@ -1,12 +1,13 @@
 'use strict';
 
 const { Buffer, isUtf8 } = require('node:buffer');
-const { CommandError, summary, traceback } = require('./errors.js');
+const { CommandError, HostError, summary, traceback } = require('./errors.js');
 const { unknownProperties } = require('./properties.js');
 const { Findings, findingsReply } = require('./findings.js');
 const { Table, Tables, tableMembers } = require('./table.js');
 
 const EINVAL = -22;
+const DENIALS = new Set([-13, -1]); // EACCES and EPERM.
 const NOT_ARGUMENTS = new Set(['prefix', 'format', 'target']);
 
 /** Splits Ceph's declaration: `fs status name=fs,type=CephString,req=false` is the prefix `fs status` and one argument, `fs`. */
@@ -149,7 +150,7 @@ function refusal(message) {
 }
 
 function answerOfThrown(error) {
-  return error instanceof CommandError
+  return error instanceof CommandError || (error instanceof HostError && DENIALS.has(error.errno))
     ? { retval: error.errno, stdout: '', stderr: error.message }
     : fault(summary(error), traceback(error));
 }

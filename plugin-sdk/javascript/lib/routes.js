@@ -43,13 +43,22 @@ function checkStatus(status, lowest) {
   return status;
 }
 
+/** A route must not open a command to a weaker key. @param {string} method @param {string[]} ofCommands */
+function defaultPermission(method, ofCommands) {
+  if (ofCommands.includes('*')) {
+    return 'admin';
+  }
+  return method === 'GET' && ofCommands.every((perm) => perm === 'r') ? 'r' : 'rw';
+}
+
 /**
  * Checks a module's route table.
  * @param {Record<string, any> | undefined} routes
  * @param {(route: unknown, what: string) => Function} handlerOf
+ * @param {(route: unknown) => string[]} commandPermissions Those of the commands that have the route's handler.
  * @returns {Map<string, {handler: Function, declaration: RouteDeclaration}>} The routes by method and path.
  */
-function declareRoutes(routes, handlerOf) {
+function declareRoutes(routes, handlerOf, commandPermissions) {
   const declared = new Map();
   for (const [signature, route] of Object.entries(routes ?? {})) {
     const [, method, path] = SIGNATURE.exec(signature.trim()) ?? [];
@@ -61,7 +70,7 @@ function declareRoutes(routes, handlerOf) {
       throw new TypeError(`route "${key}" is declared twice`);
     }
     const handler = handlerOf(route, `route "${key}"`);
-    const perm = route.perm ?? (method === 'GET' ? 'r' : 'rw');
+    const perm = route.perm ?? defaultPermission(method, commandPermissions(route));
     if (!['r', 'rw', 'admin'].includes(perm)) {
       throw new TypeError(`route "${key}": perm is "${perm}"; it must be "r", "rw" or "admin"`);
     }

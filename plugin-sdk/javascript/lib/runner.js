@@ -133,7 +133,7 @@ class Runner {
       this.#commands = declareCommands(this.#declared.commands, handlerOf);
       this.#schedules = declareSchedules(this.#declared.schedules, handlerOf);
       this.#jobs = declareJobs(this.#declared.jobs, handlerOf);
-      this.#routes = declareRoutes(this.#declared.routes, handlerOf);
+      this.#routes = declareRoutes(this.#declared.routes, handlerOf, (route) => this.#commandPermissionsOf(route));
       this.#warnOfUnknown(warnings);
       await this.#target.load?.(this.#mgr);
       const reason = await this.#target.canRun?.(this.#mgr) ?? true;
@@ -176,8 +176,21 @@ class Runner {
   }
 
   // A function, or in a class the name of a method.
+  /** @param {any} route @returns {string[]} The permissions of the commands that have the route's handler. */
+  #commandPermissionsOf(route) {
+    const functionOf = (entry) => this.#functionOf(entry.handler ?? entry);
+    return Object.values(this.#declared.commands ?? {})
+      .filter((command) => functionOf(command) === functionOf(route))
+      .map((command) => command.perm ?? 'rw');
+  }
+
+  /** @param {unknown} value A function, or the name of a method. */
+  #functionOf(value) {
+    return typeof value === 'string' ? this.#target[value] : value;
+  }
+
   #handlerOf(value, what) {
-    const handler = typeof value === 'string' ? this.#target[value] : value;
+    const handler = this.#functionOf(value);
     if (typeof handler !== 'function') {
       throw new TypeError(typeof value === 'string' ? `${what}: there is no method ${value}` : `${what} has no handler`);
     }

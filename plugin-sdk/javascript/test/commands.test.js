@@ -5,7 +5,7 @@ const { test } = require('node:test');
 const { FakeHost } = require('./fake-host.js');
 
 const MODULE = `
-import { defineModule, CommandError } from 'mgrp';
+import { defineModule, CommandError, HostError } from 'mgrp';
 const commands = {};
 const command = (name, handler) => { commands['probe ' + name] = { desc: name, perm: 'r', handler }; };
 command('echo name=text,type=CephString name=n,type=CephInt,req=false', (args) => args);
@@ -28,6 +28,7 @@ command('large name=n,type=CephInt', ({ n }) => 'x'.repeat(n));
 command('inbuf', (args, mgr, call) => ({ utf8: call.inbuf.toString('utf8'), hex: call.inbuf.toString('hex') }));
 command('allowed', (args, mgr, call) => call.isAuthorized({ pool: 'p' }));
 command('hold', (args, mgr, call) => new Promise((resolve) => call.signal.addEventListener('abort', () => { mgr.log.info('cancelled'); resolve('late'); })));
+command('host name=code,type=CephString', ({ code }) => { throw new HostError(code, 'refused'); });
 export default defineModule({ commands });
 `;
 
@@ -120,4 +121,12 @@ test('Unknown methods are answered with -32601, unknown notifications are ignore
   const host = await running(t);
   host.notify('future', {});
   await assert.rejects(host.request('future', {}), (error) => error.code === -32601);
+});
+
+test('A denial that a command does not catch is its reply, and other errors of the host are failures', async (t) => {
+  const host = await running(t);
+
+  assert.deepEqual(await host.command({ prefix: 'probe host', code: 'EACCES' }), { retval: -13, stdout: '', stderr: 'refused' });
+  assert.deepEqual(await host.command({ prefix: 'probe host', code: 'EPERM' }), { retval: -1, stdout: '', stderr: 'refused' });
+  assert.equal((await host.command({ prefix: 'probe host', code: 'EIO' })).failure, 'HostError: refused');
 });

@@ -108,12 +108,12 @@ test('Every call sends what the protocol names and gives what a reader wants', a
   }
 });
 
-test('A refused call that nobody catches shows the line that made it', async (t) => {
+test('A failed call that nobody catches shows the line that made it', async (t) => {
   const host = await FakeHost.running(t, doing('await null; await mgr.store.set("a", "b");'), {
-    answers: { set_store: () => { throw Object.assign(new Error('not you'), { errno: -13 }); } },
+    answers: { set_store: () => { throw Object.assign(new Error('no space'), { errno: -28 }); } },
   });
   const { stderr } = await host.command('probe do');
-  assert.match(stderr, /^HostError: not you\n[^]*at async [^]*index\.mjs:/);
+  assert.match(stderr, /^HostError: no space\n[^]*at async [^]*index\.mjs:/);
 });
 
 test('A refused call throws a HostError with the errno and the sentence', async (t) => {

@@ -79,6 +79,24 @@ test("A handler gets the request's parameters and body, and its result decides t
   assert.equal((await host.route('DELETE /pools/{name}')).status, 204);
 });
 
+test('A route that is also a command needs the stricter permission, unless it names one', async (t) => {
+  const host = await FakeHost.running(t, { 'index.mjs': `
+    import { defineModule } from 'mgrp';
+    const [read, write] = [() => 'read', () => 'write'];
+    export default defineModule({
+      show() {},
+      commands: { 'a show': { perm: '*', handler: 'show' }, 'a read': { perm: 'r', handler: read }, 'a write': write },
+      routes: {
+        'POST /admin': 'show', 'GET /named': { perm: 'r', handler: 'show' }, 'GET /read': read, 'POST /post': read,
+        'GET /write': { handler: write }, 'GET /alone': () => {},
+      },
+    });` });
+
+  const permissions = host.declarations.routes.map(({ path, perm }) => `${path} ${perm}`);
+
+  assert.deepEqual(permissions, ['/admin admin', '/named r', '/read r', '/post rw', '/write rw', '/alone r']);
+});
+
 test('A request that cannot be served gets the status that says why', async (t) => {
   const host = await FakeHost.running(t, moduleWith(`routes: {
     'POST /json': (request) => request.json(),

@@ -35,7 +35,10 @@ export type RouteBody = string | Uint8Array | object | number | boolean | null |
 export interface Route<S extends string, M> {
   /** One sentence for the OpenAPI document. */
   desc?: string;
-  /** What the client's key needs. The default is `r` for GET and `rw` for other methods. Only a full key has `admin`. */
+  /**
+   * What the client's key needs. The default is `r` for GET and `rw` for other methods. Only a full key has `admin`. If the handler is
+   * also a command, the default is `admin` for the command's permission `*`, and `rw` for any other except `r`.
+   */
   perm?: 'r' | 'rw' | 'admin';
   /**
    * A `RouteError` gives its status. A `CommandError` gives the status for its errno value. Any other exception gives

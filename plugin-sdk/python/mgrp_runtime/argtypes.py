@@ -33,8 +33,7 @@ class Parameter(typing.NamedTuple):
     name: str
     hint: "Any"
     optional: bool
-    declared: bool = True
-    """A keyword-only parameter is not declared as an argument, but gets what the caller's command has by that name."""
+    positional: bool = True
     help: "Optional[Argument]" = None
 
 

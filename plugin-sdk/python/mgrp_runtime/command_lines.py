@@ -7,6 +7,6 @@ from .host import current
 def send_line(line: str, inbuf: str = "") -> HandleCommandResult:
     """Send one command line, such as `ceph osd out 3` or `tell osd.3 compact`, and wait for the reply. Check its `retval`.
 
-    Quotes work as in a shell, but nothing is expanded. Raises OSError if the capability "commands" does not allow the command.
+    Quotes work as in a shell, but nothing is expanded. Raises HostError if the capability "commands" does not allow the command.
     """
     return HandleCommandResult(*current().send_line(line, inbuf))

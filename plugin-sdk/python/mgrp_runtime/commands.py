@@ -24,6 +24,19 @@ class HandleCommandResult(NamedTuple):
     stderr: str = ""
 
 
+def _named_argdesc(name: str, hint: Any, has_default: bool) -> Optional[str]:
+    """The declaration of a keyword-only parameter, or None if it is not an argument."""
+    if name in ("format", "prefix"):  # Every request can have these fields.
+        return None
+    try:
+        # Ceph's CLI fails on a named argument that is declared as required, so `_arguments` reports a missing one.
+        return argtypes.to_argdesc(hint, {"name": name, "positional": "false"}, has_default=True)
+    except TypeError:
+        if not has_default:
+            raise
+        return None  # ceph-mgr accepts any type here, and only Python code can pass such a value.
+
+
 class CLICommandBase:
     """A decorator that declares a method as a command. The docstring is the help text, and the parameters are the arguments.
 
@@ -32,7 +45,7 @@ class CLICommandBase:
     - `List[T]` and `Sequence[T]` take all remaining values.
     - `Optional[T]`, or a parameter with a default, is optional.
     - `Annotated[T, mgrp.Argument(...)]` adds a description and an example.
-    - A keyword-only parameter is not declared, but is set if the request has that field: `*, format: str = "plain"` receives `-f`.
+    - A keyword-only parameter is a named argument, which is given as `--NAME VALUE`. `*, format: str = "plain"` receives `-f`.
     - `inbuf: str` receives the contents of the file passed with `-i`.
 
     The manager validates the arguments before it calls the module. Those named in `secret_args` are kept out of logs. Each registry
@@ -74,7 +87,7 @@ class CLICommandBase:
     def __call__(self, func: _F) -> _F:
         described = []
         self._needs_inbuf = False
-        for name, hint, optional, declared, argument in argtypes.parameters(func):
+        for name, hint, optional, positional, argument in argtypes.parameters(func):
             if name in self.KNOWN_ARGS:
                 # behind another decorator, that one decides what a missing file means
                 self._needs_inbuf |= name == "inbuf" and not optional and not hasattr(func, "__wrapped__")
@@ -84,8 +97,8 @@ class CLICommandBase:
                                 % (self.prefix, name, func.__qualname__, name))
             self.arg_spec[name] = hint
             self._optional[name] = optional
-            if declared:
-                described.append(argtypes.to_argdesc(hint, {"name": name}, optional))
+            if argdesc := argtypes.to_argdesc(hint, {"name": name}, optional) if positional else _named_argdesc(name, hint, optional):
+                described.append(argdesc)
                 if argument is not None:
                     self._arg_help[name] = {"desc": argument.desc, "example": argument.example}
         for name in self.secret_args:

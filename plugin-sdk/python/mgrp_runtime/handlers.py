@@ -30,6 +30,10 @@ class Handler:
     def check(self, cls: type, method: str) -> None:
         """Raise an exception if the module's class does not fit this handler."""
 
+    def declare(self, cls: type, method: str) -> dict[str, Any]:
+        """The declaration for the host, which can depend on the module's class."""
+        return self.declaration
+
     def mark(self, function: Any) -> None:
         setattr(function, _MARK, (*getattr(function, _MARK, ()), self))
 
@@ -41,6 +45,7 @@ def description(function: Any) -> str:
 
 class Handlers:
     def __init__(self, cls: type):
+        self._cls = cls
         marked: dict[str, tuple[Handler, ...]] = {}
         for base in reversed(cls.__mro__):
             for name, member in vars(base).items():
@@ -56,7 +61,7 @@ class Handlers:
                 self._found[handler.kind, handler.key] = handler, name
 
     def declarations(self, kind: str) -> list[dict[str, Any]]:
-        return [handler.declaration for handler, _ in self._found.values() if handler.kind == kind]
+        return [handler.declare(self._cls, name) for handler, name in self._found.values() if handler.kind == kind]
 
     def has(self, kind: str, key: str) -> bool:
         return (kind, key) in self._found

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import errno
 
-from .errors import CallRefused
+from .errors import CallRefused, HostError
 from .findings import Findings
+from .host import current
 from .tables import Table, Tables, members_of
 from .wire import encode
 
@@ -59,7 +60,10 @@ def _wrong(what: str) -> dict[str, Any]:
 
 
 def refused_reply(error: BaseException) -> bytes | None:
-    return encode(to_reply((-error.errno, "", str(error)))) if isinstance(error, CallRefused) else None
+    """The reply to a command that has not caught a refusal. For a denial, the host's message is more useful than a traceback."""
+    code = error.errno if isinstance(error, HostError) else getattr(error, "_mgrp_errno", 0)
+    is_refusal = isinstance(error, CallRefused) or (code in (errno.EACCES, errno.EPERM) and not current().is_ceph_module)
+    return encode(to_reply((-code, "", str(error)))) if is_refusal else None
 
 
 def deliberate_error(error: BaseException) -> tuple[int, str] | None:

@@ -7,6 +7,7 @@ import errno
 import inspect
 import json as jsonlib
 import re
+import sys
 from typing import Any, Callable, Mapping, Sequence, TypeVar
 
 from .argtypes import signature_of
@@ -120,7 +121,8 @@ def route(method: str, path: str, *, perm: str | None = None) -> Callable[[_F], 
     The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, what a command returns, or any
     other value as JSON. An `ErrorResponse` gives the status for its errno value. Any other exception gives status 500,
     and its traceback goes to the module's log. `perm` is what the caller's key needs: by default "r" for GET, and "rw" for the other
-    methods. Since version 0.10.0, "admin" allows only full keys.
+    methods. Since version 0.10.0, "admin" allows only full keys. If the method is also a command, the default is "admin" for the
+    command's permission "*", and "rw" for any other except "r".
     """
     verb = str(method).upper()
     if verb not in _METHODS:
@@ -133,7 +135,7 @@ def route(method: str, path: str, *, perm: str | None = None) -> Callable[[_F], 
     def decorate(function: _F) -> _F:
         if inspect.iscoroutinefunction(function):
             raise TypeError("the route %s is async; use a plain method" % function.__qualname__)
-        declaration = {"method": verb, "path": path, "desc": description(function), "perm": perm or ("r" if verb == "GET" else "rw")}
+        declaration = {"method": verb, "path": path, "desc": description(function), "perm": perm}
         _Route("%s %s" % (verb, path), declaration).mark(function)
         return function
     return decorate
@@ -200,8 +202,23 @@ def _takes_request(method: Callable[..., Any]) -> bool:
     return False
 
 
+def _command_permissions(cls: type, method: str) -> set[str]:
+    """The permissions of the commands that the method implements, in the class or in one of its bases."""
+    members = [vars(base)[method] for base in cls.__mro__ if method in vars(base)]
+    functions = [inspect.unwrap(getattr(member, "__func__", member)) for member in members]
+    # Ceph's own mgr_module can replace the SDK's, and since 20.2 a class can have its own registry.
+    registries = [getattr(owner, "CLICommand", None) for owner in (cls, sys.modules.get("mgr_module"))]
+    return {command.perm for registry in registries for command in getattr(registry, "COMMANDS", {}).values()
+            if inspect.unwrap(command.func) in functions}
+
+
 class _Route(Handler):
     kind = "route"
+
+    def declare(self, cls: type, method: str) -> dict[str, Any]:
+        needed = _command_permissions(cls, method)
+        is_read = self.declaration["method"] == "GET" and needed <= {"r"}
+        return dict(self.declaration, perm=self.declaration["perm"] or ("admin" if "*" in needed else "r" if is_read else "rw"))
 
     def call(self, method: Callable[..., Any], params: dict[str, Any]) -> dict[str, Any]:
         try:

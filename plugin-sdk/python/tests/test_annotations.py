@@ -52,3 +52,14 @@ class Annotations(unittest.TestCase):
     def test_an_argument_may_not(self) -> None:
         with self.assertRaisesRegex(CallFailed, "a type hint could not be resolved: name 'Later'"):
             self.show("self, value: %s)" % ("Later" if sys.version_info >= (3, 14) else '"Later"'), "1")
+
+    def test_a_keyword_only_parameter_is_a_named_argument(self) -> None:
+        declared = "show name=value,positional=false,req=false,type=CephInt"
+        for signature in ("self, *, value: int)", 'self, *, value: int = 3, format: str = "plain", clock: type = object)'):
+            with self.subTest(signature):
+                self.assertEqual((declared, "1"), self.show(signature, 1))
+
+    def test_a_keyword_only_parameter_without_a_default_must_be_given(self) -> None:
+        with RunnerProcess(Plugins(self).write("sample", MODULE % ("", "self, *, value: int)"))) as runner:
+            runner.initialize()
+            self.assertEqual("'show' needs the argument 'value'", runner.command("show")["stderr"])

@@ -19,7 +19,7 @@ internal sealed class RouteTable
         {
             if (method.GetCustomAttribute<ModuleRouteAttribute>() is { } route)
             {
-                errors.Collect(() => Add(new MethodCall(method, typeof(RouteRequest)), route));
+                errors.Collect(() => Add(new MethodCall(method, typeof(RouteRequest)), route, DefaultPermission(method, route)));
             }
         }
     }
@@ -68,6 +68,15 @@ internal sealed class RouteTable
     private static bool IsSame(ParameterInfo first, ParameterInfo second) =>
         first.Member.HasSameMetadataDefinitionAs(second.Member) && first.Position == second.Position;
 
+    /// <summary>A route must not open a command to a weaker key.</summary>
+    private static string DefaultPermission(MethodInfo method, ModuleRouteAttribute route) =>
+        method.GetCustomAttribute<ModuleCommandAttribute>()?.Permission switch
+        {
+            "*" => "admin",
+            null or "r" when route.Method.Equals("GET", StringComparison.OrdinalIgnoreCase) => "r",
+            _ => "rw",
+        };
+
     private static int StatusOf(int errno) => -errno switch
     {
         ErrorCode.Invalid => 400,
@@ -108,7 +117,7 @@ internal sealed class RouteTable
             : await json.ApplyAsync(returned, host.ReplyLimit, cancellationToken).ConfigureAwait(false);
     }
 
-    private void Add(MethodCall call, ModuleRouteAttribute route)
+    private void Add(MethodCall call, ModuleRouteAttribute route, string defaultPermission)
     {
         call.RequireAwaitable();
         var method = route.Method.ToUpperInvariant();
@@ -124,7 +133,7 @@ internal sealed class RouteTable
             ["method"] = method,
             ["path"] = route.Path,
             ["desc"] = route.Description,
-            ["perm"] = route.Permission ?? (method == "GET" ? "r" : "rw"),
+            ["perm"] = route.Permission ?? defaultPermission,
         };
         if (binding.Body is not null)
         {
