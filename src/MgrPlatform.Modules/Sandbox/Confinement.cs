@@ -120,7 +120,8 @@ public sealed class Confinement
         Rules.AllowReading([.. RuntimePaths.System, .. RuntimePaths.CodeOf(Plugin, plan, _options)], mayExecute: true);
         var openSsl = new OpenSslFiles(environment, plan.InterpreterFiles.OpenSsl);
         var timeZones = RuntimePaths.TimeZonesOf(plan.InterpreterFiles);
-        Rules.AllowReading([.. RuntimePaths.Settings, .. timeZones, .. openSsl.Files, .. network, .. certificates.Files], mayExecute: false);
+        Rules.AllowReading([.. RuntimePaths.Settings, .. timeZones, .. openSsl.Files, .. network], mayExecute: false);
+        Rules.AllowReading(certificates.Files, mayExecute: false);
         Rules.AllowListing([.. openSsl.Directories, .. certificates.Directories]);
         Rules.AllowReading(Sandbox.Read.Paths, Sandbox.Programs);
         Rules.AllowWriting([data, "/dev/null", .. Sandbox.Write.Paths], Sandbox.Programs);
