@@ -66,7 +66,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
         await using var socket = SidecarCommand.CreateSocket(sidecar, directory, loggers);
         socket.Start();
         terminal.Print($"Connected to cluster {sidecar.Identity.Fsid} as {configuration.Name}.");
-        var values = await ClusterOptions.ReadAsync(client, acts, cancellationToken);
+        var values = await ClusterOptions.ReadAsync(client, isRequired: true, cancellationToken);
         await values.ApplyAsync(sidecar, plugin.Name, given.Options, cancellationToken);
         await given.ApplyAsync(sidecar.Modules, plugin.Name, cancellationToken);
         var enable = new JsonObject { ["prefix"] = "mgr module enable", ["module"] = plugin.Name, ["force"] = "--force" };

@@ -20,9 +20,9 @@ internal sealed class ClusterOptions(IReadOnlyList<SnapshotOption> rows, string?
         new([.. snapshot.Options], (JsonNode.Parse(snapshot.MgrMapJson ?? "{}") as JsonObject)?["active_name"]?.ToString());
 
     /// <param name="client">It has subscribed to the manager map.</param>
-    /// <param name="acts">The module may change the cluster, which it must not do with values that the operator has replaced.</param>
-    /// <exception cref="CommandLineException">The module acts, and the options cannot be read.</exception>
-    public static async Task<ClusterOptions> ReadAsync(ClusterClient client, bool acts, CancellationToken cancellationToken)
+    /// <param name="isRequired">False for a module that only explains an outage, in which the monitors may not respond.</param>
+    /// <exception cref="CommandLineException">The options are required, and cannot be read.</exception>
+    public static async Task<ClusterOptions> ReadAsync(ClusterClient client, bool isRequired, CancellationToken cancellationToken)
     {
         var reply = await client.Monitors.CommandAsync(
             """{"prefix":"config dump","format":"json"}""", default, QueryTimeout, cancellationToken);
@@ -34,9 +34,9 @@ internal sealed class ClusterOptions(IReadOnlyList<SnapshotOption> rows, string?
         }
 
         var problem = $"cannot read the cluster's options ('config dump' failed: {reply.Status})";
-        if (acts)
+        if (isRequired)
         {
-            throw new CommandLineException($"{problem}, which --act needs; the key must have mon 'allow r'", ExitCode.Failure);
+            throw new CommandLineException($"{problem}; check the monitors, and try again", ExitCode.Failure);
         }
 
         Console.Error.WriteLine($"mgrp: warning: {problem}, so the module uses its defaults");

@@ -93,7 +93,7 @@ internal sealed class RunSession(
             await (failsFast ? client.Monitors.RequireQuorumAsync(cancellationToken) : Task.CompletedTask);
             return await SidecarHost.StartAsync(client, configuration, options, loggers, cancellationToken);
         });
-        var values = await ClusterOptions.ReadAsync(client, options.Acts, cancellationToken);
+        var values = await ClusterOptions.ReadAsync(client, isRequired: options.Acts || !explainsOutage, cancellationToken);
         var module = await StartModuleAsync(sidecar, values, cancellationToken);
         ClusterConnector.PrintWarnings(client.Warnings, Console.Error);
         if (!Console.IsErrorRedirected)

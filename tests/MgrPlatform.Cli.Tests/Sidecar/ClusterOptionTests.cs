@@ -1,3 +1,4 @@
+using MgrPlatform.Cli.Sidecar;
 using MgrPlatform.DevHost;
 using MgrPlatform.TestKit.Hosting;
 using Microsoft.Extensions.Logging;
@@ -55,12 +56,10 @@ public sealed class ClusterOptionTests : IDisposable
         Assert.Equal($"all active localized default {sandbox}", await RunAsync());
         Assert.Equal($"1 active 3 default {sandbox}", await RunAsync("--option", "a=1", "--option", "c=3"));
 
-        const string Caps = """allow service osd r, allow service mgr r, allow service mds r, allow command \"mon metadata\" """;
-        var keyring = await cluster.Admin.AskAsync(
-            $$"""{"prefix":"auth get-or-create","entity":"client.weak","caps":["mon","{{Caps}}"]}""", Token);
-        DevDirectory.WriteAtomically(Path.Combine(_folder.FullName, "keyring"), keyring);
-        var weak = await ToolRun.RunMgrpAsync(_folder.FullName, "run --id weak -k keyring --act --module probe probe".Split(' '));
-        Assert.Matches("(?s)^exit code 1\n.*cannot read the cluster's options", weak.Everything);
+        await using var client = await ClusterConnector.ConnectAsync(["-c", cluster.Directory.Conf], TimeSpan.FromMinutes(1), Token);
+        await cluster.Monitors.StopAsync("mon.a", Token);
+        var error = await Assert.ThrowsAsync<CommandLineException>(() => ClusterOptions.ReadAsync(client, isRequired: true, Token));
+        Assert.StartsWith("cannot read the cluster's options", error.Message, StringComparison.Ordinal);
     }
 
     private async Task<string> RunAsync(params string[] options)
