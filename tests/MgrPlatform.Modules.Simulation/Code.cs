@@ -25,6 +25,9 @@ internal enum Traits
 
     /// <summary>It has jobs and a schedule.</summary>
     HasWork = 8192,
+
+    /// <summary>Its commands and its daily schedule raise <see cref="World.Alarm"/>.</summary>
+    RaisesAlarm = 16384,
 }
 
 /// <summary>How a version's migration step behaves.</summary>
@@ -57,6 +60,9 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
 
     /// <summary>The names of the jobs that it declares.</summary>
     public IReadOnlyList<string> Jobs { get; init; } = [];
+
+    /// <summary>The name of the daily schedule of <see cref="Traits.RaisesAlarm"/>.</summary>
+    public string Daily { get; init; } = "daily";
 
     /// <summary>Its constructor throws at its end.</summary>
     public bool IsBroken { get; init; }
@@ -131,6 +137,7 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
         {
             ["store"] = new JsonArray("*"),
             ["commands"] = Has(Traits.SendsWhileLoading | Traits.HasWork) || SendsWhileMigrating ? new JsonArray("osd set") : [],
+            ["health"] = Has(Traits.RaisesAlarm),
             ["rados"] = Has(Traits.WaitsForStorage | Traits.ThrowsWithoutStorage),
         };
         var manifest = new JsonObject

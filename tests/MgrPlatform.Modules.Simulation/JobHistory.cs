@@ -44,6 +44,7 @@ internal sealed class JobHistory(World world)
 
     public void ChangedCluster(JobState state, bool isCleanup)
     {
+        History.Require(!_startedObserved.Contains(state.Serial), "a job that started in observe mode changes the cluster", state);
         if (isCleanup)
         {
             _cleanedUp.Add(state.Serial);

@@ -46,7 +46,7 @@ internal sealed class JobOperator(World world)
             foreach (var job in Jobs.Unfinished)
             {
                 var hasCode = world.Wanted[Module].Jobs.Contains(job.Name);
-                _ = ChangeAsync(term, hasCode ? "resume" : "cancel", job.Id, isForced: !hasCode);
+                _ = ChangeAsync(term, hasCode && !job.Observed ? "resume" : "cancel", job.Id, isForced: !hasCode);
             }
 
             await world.Time.AdvanceAsync(15);

@@ -139,11 +139,15 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             case "command" when parameters.GetProperty("cmd").TryGetProperty("job", out _):
                 await _work.StartJobAsync(parameters.GetProperty("cmd"));
                 return new { retval = 0, stdout = "", stderr = "" };
+            case "schedule" when world.SchedulesFail:
+                throw new ModuleCallException(-Errno.InputOutput, "the schedule is broken");
             case "schedule":
                 await CountAsync();
+                await RaiseAlarmAsync();
                 break;
             case "command":
                 await CountAsync();
+                await RaiseAlarmAsync();
                 return new { retval = 0, stdout = $"{Code.Version}", stderr = "" };
             case "shutdown":
                 await (Code.Has(Traits.SavesInShutdown) && !_servesStandby ? WriteAsync($"count.{Layout}", _count) : Task.CompletedTask);
@@ -194,7 +198,9 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             new { cmd = $"{Code.Name} start name=job,type=CephString name=key,type=CephString", desc = "", perm = "rw" },
         },
         jobs = Code.Jobs.Select(static name => new { name }),
-        schedules = Code.Has(Traits.HasWork) ? new[] { new { name = "count", every = $"{SimulatedWork.ScheduleSeconds}s" } } : [],
+        schedules = Code.Has(Traits.HasWork) ? new[] { new { name = "count", every = $"{SimulatedWork.ScheduleSeconds}s" } }
+            : Code.Has(Traits.RaisesAlarm) ? [new { name = Code.Daily, every = "1d" }]
+            : [],
         options = new[] { new { name = Code.OptionName, type = "int" } },
         exports_state = Code.Has(Traits.HandsOverState),
         imports_state = Code.Has(Traits.HandsOverState),
@@ -256,6 +262,16 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
         var number = ++_count;
         await WriteAsync($"count.{Layout}", number);
         world.History.Acknowledged(run, number);
+    }
+
+    private async Task RaiseAlarmAsync()
+    {
+        if (Code.Has(Traits.RaisesAlarm) && world.Alarm is { } alarm)
+        {
+            var checks = alarm.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .ToDictionary(static code => code, static code => new { severity = "error", summary = code });
+            await run.CallHostAsync("set_health_checks", new { checks });
+        }
     }
 
     private async Task StartAsync()

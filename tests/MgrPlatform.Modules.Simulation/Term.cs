@@ -72,6 +72,9 @@ internal sealed partial class Term(World world, Manager manager) : IModuleBacken
     public ImmutableSortedDictionary<string, HealthCheck> Checks { get; private set; } =
         ImmutableSortedDictionary<string, HealthCheck>.Empty;
 
+    /// <summary>By module: the codes of its health checks.</summary>
+    public Dictionary<string, string> Alarms { get; } = [];
+
     public ClusterIdentity Identity { get; } = new(manager.Name, Guid.Empty, "ceph version 20.2.4", "tentacle");
 
     public bool HasMonitorSession => !world.Monitors.Outage.IsDown;
@@ -100,6 +103,7 @@ internal sealed partial class Term(World world, Manager manager) : IModuleBacken
         ActiveSince = world.Time.Now;
         View.CatchUp(world.Monitors.Acknowledged);
         Host.StartAsync(CancellationToken.None);
+        world.AllClears += Alarms.Count == 0 ? 1 : 0;
     }
 
     public void End(bool isFailover)
@@ -210,8 +214,15 @@ internal sealed partial class Term(World world, Manager manager) : IModuleBacken
         world.Monitors.UpdateManagerMap();
     }
 
-    public void SetHealthChecks(string owner, ImmutableSortedDictionary<string, HealthCheck> checks) =>
+    public void SetHealthChecks(string owner, ImmutableSortedDictionary<string, HealthCheck> checks)
+    {
         Checks = owner.Length == 0 ? checks : Checks;
+        if (world.Wanted.ContainsKey(owner))
+        {
+            Alarms[owner] = string.Join(' ', checks.Keys);
+            world.AllClears += IsActive && checks.IsEmpty ? 1 : 0;
+        }
+    }
 
     public Document? FindDocument(string name) => world.Monitors.Documents.Find(name);
 

@@ -67,7 +67,17 @@ internal sealed class World
     /// <summary>The active manager crashes after its next write of a job's record.</summary>
     public bool CrashesAfterJobWrite { get; set; }
 
+    /// <summary>The code of the health check that modules raise. Empty makes them clear their checks, and null makes no call.</summary>
+    public string? Alarm { get; set; }
+
+    /// <summary>How often an active manager has begun to show no check of a module.</summary>
+    public int AllClears { get; set; }
+
+    public bool SchedulesFail { get; set; }
+
     public void StartManagers() => _managers = Task.WhenAll(Managers.Select(static manager => manager.RunAsync()));
+
+    public void Restart(Manager manager) => _managers = Task.WhenAll(_managers, manager.RunAsync());
 
     public async Task StopAsync()
     {

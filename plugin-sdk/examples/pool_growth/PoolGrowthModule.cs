@@ -79,7 +79,7 @@ public sealed class PoolGrowthModule : MgrModule
 
     protected override async Task ServeAsync(CancellationToken cancellationToken)
     {
-        // Metrics and health checks end with each run of the module.
+        // Metrics end with each run of the module.
         await PublishAsync(cancellationToken);
 
         // The schedule first runs one interval after the installation. Until then the table would be empty.

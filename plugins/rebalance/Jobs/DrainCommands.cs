@@ -52,6 +52,7 @@ internal sealed class DrainCommands(ModuleHost host, JobRunner runner)
             DrainedBefore = [.. osds.Intersect(options.Excluded)],
             IgnoresWeights = request.IgnoresWeights,
         };
+        await DrainedOsds.ForgetCancelledAsync(host, cancellationToken);
         await runner.StartAsync(host, title, state, cancellationToken);
         return CommandReply.Success(summary + StatusReport.Started);
     }

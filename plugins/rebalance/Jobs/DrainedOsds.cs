@@ -22,10 +22,17 @@ internal sealed record DrainedOsds(int Format, Dictionary<int, string> Osds)
     public static async Task AddAsync(ModuleHost host, IEnumerable<int> osds, CancellationToken cancellationToken) =>
         await WriteLocalAsync(host, osds.Union(await ReadLocalAsync(host, cancellationToken)), cancellationToken);
 
+    /// <summary>Call it before a new drain replaces the record of a cancelled one.</summary>
+    public static Task ForgetCancelledAsync(ModuleHost host, CancellationToken cancellationToken) =>
+        host.Store.Get(Key) is null ? Task.CompletedTask : AddAsync(host, [], cancellationToken);
+
     /// <summary>Tries to mark the OSDs that only this module knows to be drained. <c>rebalance status</c> reports a failure.</summary>
-    public static async Task ShareAsync(ModuleHost host, CancellationToken cancellationToken)
+    /// <param name="isDrain">Only the drain marks the OSDs that it is draining, because it may have run in observe mode.</param>
+    public static async Task ShareAsync(ModuleHost host, bool isDrain, CancellationToken cancellationToken)
     {
-        var osds = await ListAsync(host, await ReadLocalAsync(host, cancellationToken), cancellationToken);
+        var local = await ReadLocalAsync(host, cancellationToken);
+        local.ExceptWith(isDrain ? [] : await AddedByDrainAsync(host, static job => !job.IsFinished, cancellationToken));
+        var osds = await ListAsync(host, local, cancellationToken);
         var commands = osds.Select(static osd => new JsonObject
         {
             ["prefix"] = "config set",
@@ -86,8 +93,23 @@ internal sealed record DrainedOsds(int Format, Dictionary<int, string> Osds)
     private static IEnumerable<int> MarkedIn(PlacementModel model) =>
         model.Osds.Values.Where(static osd => osd.IsDrained).Select(static osd => osd.Id);
 
-    private static async Task<HashSet<int>> ReadLocalAsync(ModuleHost host, CancellationToken cancellationToken) =>
-        host.Store.GetJson<DrainedOsds>(Key) is { } stored ? stored.FindIn(await host.GetAsync<OsdMapDocument>(cancellationToken)) : [];
+    /// <summary>A cancelled drain leaves its OSDs in the record if its clean-up was skipped, as for one that ran in observe mode.</summary>
+    private static async Task<HashSet<int>> ReadLocalAsync(ModuleHost host, CancellationToken cancellationToken)
+    {
+        if (host.Store.GetJson<DrainedOsds>(Key) is not { } stored)
+        {
+            return [];
+        }
+
+        var osds = stored.FindIn(await host.GetAsync<OsdMapDocument>(cancellationToken));
+        osds.ExceptWith(osds.Count == 0 ? [] : await AddedByDrainAsync(host, static job => job.Status == "cancelled", cancellationToken));
+        return osds;
+    }
+
+    private static async Task<IEnumerable<int>> AddedByDrainAsync(
+        ModuleHost host, Func<Job, bool> isMeant, CancellationToken cancellationToken) =>
+        (await host.Jobs.ListAsync(cancellationToken)).Where(job => job.Name == RebalanceModule.DrainJob && isMeant(job))
+            .Select(JobRunner.StateOf).SelectMany(static state => state.Drain!.Except(state.DrainedBefore));
 
     private static async Task WriteLocalAsync(ModuleHost host, IEnumerable<int> osds, CancellationToken cancellationToken)
     {

@@ -114,7 +114,7 @@ internal sealed class JobRunner(string name)
 
         if (!_isMemoryComplete)
         {
-            await DrainedOsds.ShareAsync(host, cancellationToken);
+            await DrainedOsds.ShareAsync(host, isDrain: state.Drain is not null, cancellationToken);
             _memory = _memory with { Watch = WatchRecentMoves(journal, host.Time.GetUtcNow()) };
             _isMemoryComplete = true;
         }

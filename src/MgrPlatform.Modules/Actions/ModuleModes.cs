@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
@@ -12,7 +13,7 @@ namespace MgrPlatform.Modules.Actions;
 /// Which modules are in observe mode. The mode is a key that every manager follows, under a name that no module can have, so it outlives
 /// a failover, an upgrade and the removal of the module. Safe from any thread.
 /// </summary>
-internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients, ModuleHostOptions options)
+internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients, ModuleHostOptions options, TimeProvider time)
 {
     public const string Prefix = "mgr/.modes/";
     public const string Observe = "observe";
@@ -33,6 +34,11 @@ internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients,
         Fallback = "In a sidecar without --act, the module is in observe mode; remove the key with 'ceph config-key rm {key}'",
         IsPurged = true,
     };
+
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(25);
+
+    /// <summary>By module. A switch to act mode and the calls of observed jobs take turns.</summary>
+    private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = new(StringComparer.Ordinal);
 
     public RunLogins Logins { get; } = new();
 
@@ -66,16 +72,54 @@ internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients,
         }
     }
 
+    /// <exception cref="CommandException">A step of an observed job does not end in time.</exception>
     public async Task ActAsync(string module, CancellationToken cancellationToken)
     {
-        if (options.ObservesByDefault)
+        var turn = TurnOf(module);
+        using var timeout = new CancellationTokenSource(StepTimeout, time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
         {
-            await Acting.PutAsync(backend, module, Act, cancellationToken);
+            await turn.WaitAsync(limit.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new CommandException(
+                Errno.Busy,
+                $"module '{module}' stays in observe mode, because a step of an observed job or another change of its mode has not "
+                    + "finished; pause the jobs that 'ceph module job ls' shows, and try again");
         }
 
-        if (IsObserved(module))
+        try
         {
-            await Records.RemoveAsync(backend, module, cancellationToken);
+            if (options.ObservesByDefault)
+            {
+                await Acting.PutAsync(backend, module, Act, cancellationToken);
+            }
+
+            if (IsObserved(module))
+            {
+                await Records.RemoveAsync(backend, module, cancellationToken);
+            }
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
+
+    /// <summary>Makes a switch to act mode wait for a call. The host cannot tell that call's changes from the module's others.</summary>
+    public async Task<T> DelayActAsync<T>(string module, Func<Task<T>> call)
+    {
+        var turn = TurnOf(module);
+        await turn.WaitAsync();
+        try
+        {
+            return await call();
+        }
+        finally
+        {
+            turn.Release();
         }
     }
 
@@ -88,6 +132,8 @@ internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients,
         plugin.IsCephPlugin && LibradosUse.Find(plugin.Folder) is { } file
             ? Obstacle(plugin.Name, $"see {ModuleText.OneLine(file)}")
             : null;
+
+    private SemaphoreSlim TurnOf(string module) => _turns.GetOrAdd(module, static _ => new SemaphoreSlim(1));
 
     private string? FindConnection(string module)
     {

@@ -12,7 +12,7 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Administration;
 
 /// <summary>The document from which <c>rest</c> learns each module's routes, pages, advice and mode. Thread-safe.</summary>
-internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modules, RunReports reports, ModuleModes modes) : IHostFeature
+internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modules, HealthKeeper checks, ModuleModes modes) : IHostFeature
 {
     private const string FeaturesName = "module_features";
 
@@ -47,7 +47,7 @@ internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modu
         var secrets = declarations.Commands.Where(static command => !command.SecretNames.IsEmpty)
             .DistinctBy(static command => command.Prefix)
             .Select(static command => Member(command.Prefix, List(command.SecretNames)));
-        var health = reports.AdviceOf(agent.Name).Select(static check =>
+        var health = checks.AdviceOf(agent.Name).Select(static check =>
             Member(check.Key, new JsonObject { ["explanation"] = check.Value.Explanation, ["remedy"] = check.Value.Remedy }));
         return new JsonObject
         {

@@ -6,6 +6,7 @@ using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Lifecycle.Data;
+using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
@@ -15,13 +16,17 @@ namespace MgrPlatform.Modules.Administration;
 /// <summary><c>module purge</c>. It is stored like the import of an empty store, so the next manager finishes it.</summary>
 internal sealed class ModulePurge(
     HostEnvironment env, FeatureRegistry features, ModuleRegistry plugins, ActionLog actionLog, PackageLocks locks, ChangePlanner planner,
-    PendingChanges pending) : IHostFeature
+    PendingChanges pending, PurgedFolders folders) : IHostFeature
 {
     /// <summary>Longer than a step in progress and the module's <c>shutdown</c> take by default.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(25);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    public void Register(FeatureRegistry registry) => registry.AddCommands("module purge", PurgeAsync);
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCommands("module purge", PurgeAsync);
+        registry.PurgeSteps.Add((module, _, cancellationToken) => ModuleApiKeys.RevokeAsync(env.Backend, module, cancellationToken));
+    }
 
     private async Task<CommandResult> PurgeAsync(CommandRequest request, CancellationToken cancellationToken)
     {
@@ -88,6 +93,10 @@ internal sealed class ModulePurge(
         while (JobStore.Records.NamesOf(env.Backend.Store, module).Any());
 
         actionLog.Forget(module);
+        if (await folders.DeleteAsync(module).WaitAsync(cancellationToken) is { } failure)
+        {
+            throw new CommandException(Errno.InputOutput, $"the purge of '{module}' has begun, but {failure}; the manager keeps trying");
+        }
     }
 
     private static IEnumerable<string> NamesOf(string module, KeySnapshot keys) =>
@@ -136,6 +145,8 @@ internal sealed class ModulePurge(
             ? $", and {UnfinishedJobs.Describe(unfinished)} without any clean-up"
             : "";
         var copies = StoreCopyRecord.Of(backend.Store, module).Copies.Length > 0 ? ", with the copies of its store" : "";
-        return $"{options} option(s) and {NamesOf(module, backend.Store).Count()} key(s) of module '{module}'{copies}{jobs}";
+        var apiKeys = ModuleApiKeys.NamesOf(backend.Store, module) is [_, ..] names ? $", its {names.Count} API key(s)" : "";
+        return $"{options} option(s) and {NamesOf(module, backend.Store).Count()} key(s) of module '{module}'{copies}{apiKeys}"
+            + $", the files in its data directory{jobs}";
     }
 }

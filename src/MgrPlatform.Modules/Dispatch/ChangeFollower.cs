@@ -21,7 +21,7 @@ internal sealed class ChangeFollower(HostEnvironment env, ModuleDirectory module
         registry.Records.Add(PendingChange.Records);
         registry.Records.Add(StoreCopyRecord.Records);
         registry.AddStep("pending changes", Follow);
-        registry.AddCheck(new("MGR_MODULE_CHANGE", "have an unfinished change of options or data"), () =>
+        registry.AddCheck(CheckKind.Change, () =>
             from module in FindModules()
             let problem = PendingChange.Find(env.Backend.Store, module) is { } change ? changes.FindProblem(module, change) : null
             where problem is not null

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Reports;
 using MgrPlatform.Modules.Schedules;
 
 namespace MgrPlatform.Modules.Hosting;
@@ -17,9 +18,12 @@ public static class FenceRules
         return ChangeRules.IsBuiltInChange(target, request) != false && !StoresScheduleResult(request) && !ClientBlocklist.IsOwn(command);
     }
 
-    /// <summary>The successor waits for the result of a run in progress. Each term has its own key, so this overwrites nothing.</summary>
+    /// <summary>
+    /// The successor waits for the result of a run in progress. Each term has its own key, so this overwrites nothing. The health checks
+    /// that the run has set have one key, which a successor with newer checks writes again.
+    /// </summary>
     private static bool StoresScheduleResult(CommandRequest request) =>
         request.Prefix is "config-key set" or "config-key rm"
         && request.Command["key"]?.ToString() is { } key
-        && ScheduleStore.IsRunKey(key);
+        && (ScheduleStore.IsRunKey(key) || key.StartsWith(HealthRecord.Records.Prefix, StringComparison.Ordinal));
 }

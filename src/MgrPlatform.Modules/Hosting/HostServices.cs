@@ -66,7 +66,8 @@ public static class HostServices
         .AddScoped(static s => new AgentFactory(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleCommandTable>(), s.Get<CallerSessions>(),
             s.Get<ModuleSecrets>(), s.Get<SandboxPlanner>(), s.Get<RunLauncher>(), s.Get<LogRouter>(), s.Get<ModuleClients>(),
-            s.Get<ModuleDirectory>(), s.Get<PendingChanges>()))
+            s.Get<ModuleDirectory>(), s.Get<PendingChanges>(), s.Get<PurgedFolders>()))
+        .AddFeature(static s => new PurgedFolders(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddScoped(static s => new PendingChanges(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<HostSignals>()))
         .AddFeature(static s => new ChangeFollower(
@@ -90,7 +91,10 @@ public static class HostServices
     private static IServiceCollection AddCalls(this IServiceCollection services) => services
         .AddScoped(static s => new StateAccess(s.Get<ModuleDirectory>(), s.Get<FeatureRegistry>()))
         .AddScoped(static s => new RunReports(s.Get<IModuleBackend>()))
-        .AddFeature(static s => new ReportCalls(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>()))
+        .AddFeature(static s => new HealthKeeper(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<HostSignals>(), ScheduleDeclaration.IsIn))
+        .AddFeature(static s => new ReportCalls(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>(), s.Get<HealthKeeper>()))
         .AddFeature(static s => new ReadCalls(s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<DocumentFiles>()))
         .AddFeature(static s => new PerfQueryCalls(s.Get<HostEnvironment>(), s.Get<RunReports>()))
         .AddFeature(static s => new PlacementCalls(s.Get<HostEnvironment>()))
@@ -105,7 +109,8 @@ public static class HostServices
         .AddFeature(static _ => new TemplateCall());
 
     private static IServiceCollection AddActions(this IServiceCollection services) => services
-        .AddScoped(static s => new ModuleModes(s.Get<IModuleBackend>(), s.Get<ModuleClients>(), s.Get<ModuleHostOptions>()))
+        .AddScoped(static s => new ModuleModes(
+            s.Get<IModuleBackend>(), s.Get<ModuleClients>(), s.Get<ModuleHostOptions>(), s.Get<TimeProvider>()))
         .AddScoped(static s => new ActionLog(s.Get<IModuleBackend>(), s.Get<TimeProvider>(), s.Get<HostEnvironment>().Logger))
         .AddScoped(static s => new ActionTriggers(s.Get<CallerSessions>(), s.Get<ModuleCommandTable>()))
         .AddScoped(static s => new ActionGate(s.Get<HostEnvironment>(), s.Get<ModuleModes>(), s.Get<ActionLog>(), s.Get<ActionTriggers>()))
@@ -115,7 +120,8 @@ public static class HostServices
     private static IServiceCollection AddSchedules(this IServiceCollection services) => services
         .AddSingleton(new WorkOptions())
         .AddFeature(static s => new Scheduler(
-            s.Get<HostEnvironment>(), s.Get<WorkOptions>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<HostSignals>()))
+            s.Get<HostEnvironment>(), s.Get<WorkOptions>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<HealthKeeper>(),
+            s.Get<HostSignals>()))
         .AddFeature(static s => new ScheduleCommands(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<Scheduler>(), s.Get<ActionCommands>()));
 
@@ -208,9 +214,9 @@ public static class HostServices
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<EarlyInspection>()))
         .AddFeature(static s => new ModulePurge(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleRegistry>(), s.Get<ActionLog>(), s.Get<PackageLocks>(),
-            s.Get<ChangePlanner>(), s.Get<PendingChanges>()))
+            s.Get<ChangePlanner>(), s.Get<PendingChanges>(), s.Get<PurgedFolders>()))
         .AddFeature(static s => new FeaturesDocument(
-            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>(), s.Get<ModuleModes>()));
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<HealthKeeper>(), s.Get<ModuleModes>()));
 
     // The host gets a delegate, because the scope would dispose a feature twice if it were registered under two types.
     private static IServiceCollection AddFeature<T>(this IServiceCollection services, Func<IServiceProvider, T> create)

@@ -40,6 +40,7 @@ public sealed partial class ModuleHost
             _registry.Apply();
         }
 
+        _features.Activated?.Invoke();
         _stalls.IsServing = true;
         _commands.IsTakingOver = true;
         _signals.RequestReport();

@@ -15,8 +15,13 @@ internal sealed class JobCaller(
     public static string FailureKey(JobRecord job) => $"job {job.Name}";
 
     /// <returns>Null if the call must be repeated through no fault of the module.</returns>
-    public Task<JobStep?> CallAsync(string module, JobRecord job) => JobModes.CallAsync(
-        job, () => new ModeReading(modes.IsObserved(module), actions.ObservedCount(module)), () => SendAsync(module, job));
+    public Task<JobStep?> CallAsync(string module, JobRecord job)
+    {
+        return job.Observed ? modes.DelayActAsync(module, CallInModeAsync) : CallInModeAsync();
+
+        Task<JobStep?> CallInModeAsync() => JobModes.CallAsync(
+            job, () => new ModeReading(modes.IsObserved(module), actions.ObservedCount(module)), () => SendAsync(module, job));
+    }
 
     private async Task<JobStep?> SendAsync(string module, JobRecord job)
     {

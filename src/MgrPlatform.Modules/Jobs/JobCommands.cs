@@ -93,6 +93,13 @@ internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, Act
     {
         var agent = modules.NamedBy(request);
         var (module, id) = (agent.Name, IdIn(request));
+        var isObservedInActMode = !modes.IsObserved(module) && (await driver.ListAsync([agent], cancellationToken))
+            .Exists(status => status.Job is { Observed: true, IsFinished: false } job && job.Id == id);
+        if (isObservedInActMode && change is JobRequest.Resume)
+        {
+            return CommandResult.Failure(Errno.PermissionDenied, $"the job '{id}' was not resumed: {JobModes.CannotAct}");
+        }
+
         var result = await driver.RequestAsync(module, change, cancellationToken);
         if (!result.IsSuccess)
         {
@@ -104,7 +111,7 @@ internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, Act
         var jobs = await driver.ListAsync([agent], cancellationToken);
         var note = jobs.Exists(status => status.Job.Id == id && status.WaitingFor == JobStatus.ActMode)
             ? $", but it waits, because the module is in observe mode; to let it continue, run: {modes.ActCommand(module)}"
-            : "";
+            : isObservedInActMode && change is JobRequest.Cancel ? " without its clean-up, because it ran in observe mode" : "";
         return CommandResult.FromStatus($"{outcome} the job '{id}' of module '{module}'{note}");
     }
 }

@@ -7,8 +7,8 @@ internal readonly record struct ModeReading(bool IsObserved, long HeldBack);
 /// <summary>Keeps real and observed work apart: a job makes steps only in the mode in which it started.</summary>
 internal static class JobModes
 {
-    private const string ModeChangedMessage =
-        "its changes in observe mode were not made; cancel it with --force and start it again, or resume it";
+    public const string CannotAct = "it ran in observe mode, so it cannot make real changes; cancel it and start it again";
+    public const string CleanupSkipped = "its clean-up was skipped, because it ran in observe mode";
 
     /// <summary>The job may have changed the cluster, so a step or clean-up without effect would falsify its state.</summary>
     public static bool MustWait(JobRecord job, bool isObserved) => isObserved && !job.Observed;
@@ -20,7 +20,7 @@ internal static class JobModes
         var before = readMode();
         if (job.Observed && !before.IsObserved)
         {
-            return new JobStep(JobStep.ModeChanged, ModeChangedMessage);
+            return new JobStep(JobStep.ModeChanged, CannotAct);
         }
 
         if (MustWait(job, before.IsObserved) || await call() is not { } step)
@@ -28,12 +28,7 @@ internal static class JobModes
             return null;
         }
 
-        if (job.Observed)
-        {
-            return step with { Observed = true };
-        }
-
         // The mode may have changed during the call, even twice.
-        return readMode() == before ? step : null;
+        return job.Observed || readMode() == before ? step : null;
     }
 }

@@ -12,7 +12,6 @@ namespace MgrPlatform.Modules.Jobs;
 /// <param name="Steps">The calls that have ended, including failed ones.</param>
 /// <param name="Failures">The calls that have failed in a row. <paramref name="Error"/> is that of the last one.</param>
 /// <param name="Baseline">Where the estimate of the remaining time starts.</param>
-/// <param name="Observed">It was started in observe mode, so its state may assume changes that were never made.</param>
 internal sealed partial record JobRecord(
     int Format,
     string Name,
@@ -30,7 +29,7 @@ internal sealed partial record JobRecord(
     int Failures = 0,
     string Error = "",
     JobBaseline? Baseline = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Observed = false)
+    bool Observed = false)
 {
     public const int CurrentFormat = 1;
 
@@ -40,6 +39,14 @@ internal sealed partial record JobRecord(
     public const string Cancelling = "cancelling";
     public const string Cancelled = "cancelled";
     public const string Done = "done";
+
+    /// <summary>When 0.10.0 paused an observed job in act mode, it stored this message in place of <see cref="Observed"/>.</summary>
+    private const string FormerlyObserved =
+        "its changes in observe mode were not made; cancel it with --force and start it again, or resume it";
+
+    /// <summary>It was started in observe mode, so its state may assume changes that were never made.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Observed { get; init; } = Observed || (Phase == Paused && Message == FormerlyObserved);
 
     public string Id => Key.Length == 0 ? Name : $"{Name}/{Key}";
 

@@ -31,6 +31,11 @@ internal static class JobRules
             return job with { Failures = job.Failures + 1, Error = step.Message, NextStep = now.AddSeconds(seconds), Baseline = null };
         }
 
+        if (step.Result == JobStep.ModeChanged && job.Phase == JobRecord.Cancelling)
+        {
+            step = new JobStep(JobStep.CleanedUp, JobModes.CleanupSkipped); // It would undo changes that were never made.
+        }
+
         var phase = (step.Result, job.Phase) switch
         {
             (JobStep.CleanedUp, _) => JobRecord.Cancelled,
@@ -46,7 +51,6 @@ internal static class JobRules
             Phase = phase,
             State = step.State ?? job.State,
             Progress = phase == JobRecord.Done ? 1 : step.Progress ?? job.Progress,
-            Observed = step.Observed, // The pause for a changed mode clears it, so that the operator can resume the job.
             Message = step.Message,
             NextStep = phase == JobRecord.Cancelling ? now : now + step.After,
             Failures = 0,

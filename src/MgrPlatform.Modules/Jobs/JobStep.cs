@@ -27,9 +27,6 @@ internal sealed record JobStep(string Result, string Message, JsonElement? State
     private const double MinDelaySeconds = 1;
     private const double MaxDelaySeconds = 14 * 86400;
 
-    /// <summary>The module was in observe mode during the call.</summary>
-    public bool Observed { get; init; }
-
     /// <exception cref="FormatException">The module's result is invalid.</exception>
     public static JobStep Read(JsonElement json, Func<string, string> maskSecrets)
     {

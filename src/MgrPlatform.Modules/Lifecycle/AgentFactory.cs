@@ -10,7 +10,7 @@ namespace MgrPlatform.Modules.Lifecycle;
 internal sealed record AgentFactory(
     HostEnvironment Env, FeatureRegistry Features, ModuleCommandTable Commands, CallerSessions Sessions, ModuleSecrets Secrets,
     SandboxPlanner Sandboxes, RunLauncher Launcher, LogRouter Logs, ModuleClients Clients, ModuleDirectory Modules,
-    PendingChanges Changes)
+    PendingChanges Changes, PurgedFolders Purged)
 {
     public ModuleAgent Create(string name, Plugin? plugin = null)
     {

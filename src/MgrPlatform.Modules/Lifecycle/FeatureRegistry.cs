@@ -4,6 +4,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Storage;
 
@@ -35,6 +36,8 @@ internal delegate Task<CommandResult> CommandHandler(CommandRequest request, Can
 internal sealed record CheckKind(string Code, string What, HealthSeverity Severity = HealthSeverity.Warning)
 {
     public static CheckKind Limit { get; } = new("MGR_MODULE_LIMIT", "are over a limit");
+
+    public static CheckKind Change { get; } = new("MGR_MODULE_CHANGE", "have an unfinished change of options or data");
 }
 
 /// <summary>The host's extension points. Features fill it before the host starts; after that it is only read.</summary>
@@ -60,6 +63,9 @@ internal sealed class FeatureRegistry(ICallGuard guard)
     public List<DeclarationSection> Sections { get; } = [];
 
     public List<RecordSet> Records { get; } = [];
+
+    /// <summary>The last steps of a purge, for what is not one of the module's records. The next manager may repeat them.</summary>
+    public List<Func<string, PendingChange, CancellationToken, Task>> PurgeSteps { get; } = [];
 
     public List<IBackgroundWork> BackgroundWork { get; } = [];
 
@@ -89,6 +95,9 @@ internal sealed class FeatureRegistry(ICallGuard guard)
 
     // Add to the following with +=. They are called on any thread and must not wait.
     public Action<ModuleAgent>? ModuleChanged { get; set; }
+
+    /// <summary>The host has become active, and the manager has not reported to the monitors yet.</summary>
+    public Action? Activated { get; set; }
 
     public Action<ModuleCalls, ModuleDeclarations>? RunLoaded { get; set; }
 

@@ -47,6 +47,12 @@ internal sealed class ModuleDescriber(ModuleAgent agent, HostEnvironment env, Ag
                 return null;
             }
 
+            // Code can read its data directory as soon as it is imported.
+            if (await shared.Purged.DeleteAsync(agent.Name).WaitAsync(cancellationToken) is { } leftover)
+            {
+                throw new RunnerStartException(leftover);
+            }
+
             var confinement = shared.Sandboxes.Plan(plugin, agent.OptionsFor(plugin), agent.Log, agent.Account);
             var start = DescribingStart(plugin) with { Confinement = confinement };
             var runtime = shared.Launcher.RuntimeFor(start);

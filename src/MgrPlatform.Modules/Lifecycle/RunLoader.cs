@@ -46,6 +46,11 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
                 }
             }
 
+            if (await shared.Purged.DeleteAsync(agent.Name).WaitAsync(cancellationToken) is { } leftover)
+            {
+                return Blocked(new Obstacle(leftover), leftover);
+            }
+
             // A manual start can take a long time, so it needs no slot.
             Task<ModuleInput> Load() => CheckAndStartAsync(cancellationToken);
             return await (order.IsAttached ? Load() : shared.Launcher.Slots.RunAsync(Load, () => Runner, cancellationToken));

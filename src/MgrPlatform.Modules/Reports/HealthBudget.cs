@@ -14,9 +14,9 @@ internal static class HealthBudget
 
     /// <summary>Shortens the longest details. Every check keeps its severity, summary and count.</summary>
     /// <returns>Whether any line was removed.</returns>
-    public static bool Truncate(IDictionary<string, HealthCheck> checks)
+    public static bool Truncate(IDictionary<string, HealthCheck> checks, int maxBytes = MaxBytes)
     {
-        var (bytesLeft, checksLeft) = (MaxBytes, checks.Count);
+        var (bytesLeft, checksLeft) = (maxBytes, checks.Count);
         var isTruncated = false;
 
         // The smallest first: what they leave of their equal share goes to the larger ones.

@@ -12,7 +12,7 @@ using static MgrPlatform.Modules.Basics.CallParameters;
 namespace MgrPlatform.Modules.Reports;
 
 /// <summary>The calls by which a run reports to operators: health checks, progress and the cluster log.</summary>
-internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, RunReports reports) : IHostFeature
+internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, RunReports reports, HealthKeeper health) : IHostFeature
 {
     private const int MaxChecks = 100;
     private const int MaxDetails = 1000;
@@ -28,7 +28,7 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
         registry.RunEnded += reports.Forget;
         registry.AddCheck(CheckKind.Limit, () =>
             from agent in modules.All
-            from limit in reports.ExceededLimitsOf(agent.Name)
+            from limit in health.ExceededLimitsOf(agent.Name).Concat(reports.ExceededLimitsOf(agent.Name))
             select $"Module '{agent.Name}' exceeds its limit of {limit}; the rest is not shown");
     }
 
@@ -67,7 +67,7 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
 
         var isTruncated = HealthBudget.Truncate(checks) || Required(parameters, "checks").GetPropertyCount() > MaxChecks;
         var excess = isTruncated ? $"{MaxChecks} health checks with {HealthBudget.MaxBytes >> 10} KiB of details" : null;
-        reports.SetHealthChecks(caller.Plugin.Name, caller.Run, checks.ToImmutable(), advice.ToImmutable(), excess);
+        health.Set(caller, checks, advice, excess);
         return null;
     }
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
@@ -7,7 +6,7 @@ using MgrPlatform.PluginSdk;
 namespace MgrPlatform.Modules.Reports;
 
 /// <summary>
-/// What modules report to the cluster: health checks, progress and service URIs. A run's reports are withdrawn when it ends,
+/// What modules report to the cluster: progress and service URIs. A run's reports are withdrawn when it ends,
 /// because the next run does not know them. Reports that a later run has made meanwhile are kept. Thread-safe.
 /// </summary>
 internal sealed class RunReports(IModuleBackend backend)
@@ -19,54 +18,19 @@ internal sealed class RunReports(IModuleBackend backend)
     private static readonly string ProgressLimit = $"{MaxProgressEvents} progress events with {MaxProgressBytes >> 10} KiB of text";
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, int> _checks = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, IReadOnlyDictionary<string, HealthAdvice>> _advice = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Module, int Run, string? Uri)> _uris = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ProgressOwner> _progress = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string?> _healthExcess = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (int Events, int Bytes)> _progressTotals = new(StringComparer.Ordinal);
     private readonly HashSet<string> _progressExcess = new(StringComparer.Ordinal);
 
     public RunQueries Queries { get; } = new(backend);
-
-    /// <summary>By the codes of the checks that the module currently raises.</summary>
-    public IReadOnlyDictionary<string, HealthAdvice> AdviceOf(string module)
-    {
-        lock (_lock)
-        {
-            return _advice.GetValueOrDefault(module) ?? ImmutableDictionary<string, HealthAdvice>.Empty;
-        }
-    }
 
     /// <summary>The limits that currently keep a part of the module's reports from being shown.</summary>
     public List<string> ExceededLimitsOf(string module)
     {
         lock (_lock)
         {
-            List<string> limits = _healthExcess.GetValueOrDefault(module) is { } health ? [health] : [];
-            if (_progressExcess.Contains(module))
-            {
-                limits.Add(ProgressLimit);
-            }
-
-            return limits;
-        }
-    }
-
-    /// <param name="exceededLimit">The limit at which the checks were truncated, or null.</param>
-    public void SetHealthChecks(
-        string module,
-        int run,
-        ImmutableSortedDictionary<string, HealthCheck> checks,
-        IReadOnlyDictionary<string, HealthAdvice> advice,
-        string? exceededLimit)
-    {
-        lock (_lock)
-        {
-            _checks[module] = run;
-            _advice[module] = advice;
-            _healthExcess[module] = exceededLimit;
-            backend.SetHealthChecks(module, checks);
+            return _progressExcess.Contains(module) ? [ProgressLimit] : [];
         }
     }
 
@@ -154,13 +118,6 @@ internal sealed class RunReports(IModuleBackend backend)
         lock (_lock)
         {
             Complete(teller => teller.Module == module && teller.Run == run);
-            if (_checks.GetValueOrDefault(module) == run && _checks.Remove(module))
-            {
-                _advice.Remove(module);
-                _healthExcess.Remove(module);
-                backend.SetHealthChecks(module, ImmutableSortedDictionary<string, HealthCheck>.Empty);
-            }
-
             foreach (var (name, _) in _uris.Where(entry => entry.Value.Module == module && entry.Value.Run == run).ToList())
             {
                 _uris.Remove(name);

@@ -2,18 +2,30 @@ using System.Text.Json;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Background;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Reports;
 using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Schedules;
 
 /// <summary>One <c>schedule</c> request.</summary>
 internal sealed class ScheduleCall(
-    HostEnvironment env, WorkOptions options, ActionTriggers triggers, ModuleAgent agent, ModuleRun run, ScheduleDeclaration schedule)
+    HostEnvironment env, WorkOptions options, ActionTriggers triggers, HealthKeeper health, ModuleAgent agent, ModuleRun run,
+    ScheduleDeclaration schedule)
 {
     public async Task<ScheduleInput> RunAsync(ScheduleEffect.Start start)
     {
         var work = new WorkItem("schedule", schedule.Name, schedule.Name, schedule.Timeout, start.IsManual ? " (manual)" : "");
-        var result = await new WorkCall(env, options, triggers, agent, run, work).RunAsync(writer => Write(writer, start));
+        WorkResult? result = null;
+        health.BeginSchedule(agent.Name, schedule.Name);
+        try
+        {
+            result = await new WorkCall(env, options, triggers, agent, run, work).RunAsync(writer => Write(writer, start));
+        }
+        finally
+        {
+            health.EndSchedule(agent.Name, schedule.Name, run.Number, hasSucceeded: result is { Error: "" });
+        }
+
         return result is null ? new ScheduleInput.NotStarted() : new ScheduleInput.Finished(result.Error);
     }
 

@@ -30,6 +30,9 @@ internal sealed record ScheduleDeclaration(
 
     public string? FollowedOption => IntervalOption?.Name;
 
+    public static bool IsIn(ModuleDeclarations declarations, string name) =>
+        declarations.All<ScheduleDeclaration>().Any(schedule => schedule.Name == name);
+
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
     private static ImmutableArray<ScheduleDeclaration> ReadAll(JsonElement declarations, ImmutableArray<OptionDeclaration> options)
     {

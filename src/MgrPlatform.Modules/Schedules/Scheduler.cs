@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Background;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Reports;
 using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -19,17 +20,21 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
     private readonly ModuleDirectory _modules;
     private readonly WorkOptions _options;
     private readonly ActionTriggers _triggers;
+    private readonly HealthKeeper _health;
     private readonly CancellationToken _stopping;
     private readonly StatisticsGate _statistics;
     private readonly WorkLoop _loop;
     private volatile ImmutableList<ScheduleStatus> _failing = [];
 
-    public Scheduler(HostEnvironment env, WorkOptions options, ModuleDirectory modules, ActionTriggers triggers, HostSignals signals)
+    public Scheduler(
+        HostEnvironment env, WorkOptions options, ModuleDirectory modules, ActionTriggers triggers, HealthKeeper health,
+        HostSignals signals)
     {
         _env = env;
         _options = options;
         _modules = modules;
         _triggers = triggers;
+        _health = health;
         _stopping = signals.Stopping;
         _statistics = new StatisticsGate(env.Backend);
         _loop = new WorkLoop(env, TickAll, error => Failed(env.Logger, error));
@@ -273,7 +278,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
 
     private async Task<ScheduleInput> StartAsync(Entry entry, ScheduleEffect.Start start) =>
         _modules.Find(entry.Module) is { Current: { Phase: RunPhase.Serving } run } agent && Find(run.Declarations, entry.Name) is { } found
-            ? await new ScheduleCall(_env, _options, _triggers, agent, run, found).RunAsync(start)
+            ? await new ScheduleCall(_env, _options, _triggers, _health, agent, run, found).RunAsync(start)
             : new ScheduleInput.NotStarted();
 
     private void Complete(Entry entry, ScheduleInput result)

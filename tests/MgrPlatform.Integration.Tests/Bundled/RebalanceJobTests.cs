@@ -34,6 +34,25 @@ public sealed class RebalanceJobTests
 
     [Fact]
     [Trait("matrix", "full")]
+    public async Task An_observed_drain_that_is_cancelled_in_act_mode_leaves_no_osd_drained()
+    {
+        await using var cluster = await StartWithModuleAsync();
+        await cluster.AskAsync("module mode rebalance observe");
+        await cluster.AskAsync("rebalance drain osd.0");
+        await cluster.UntilTextAsync("rebalance plan", "osd.0 (drained)");
+        await cluster.AskAsync("module mode rebalance act");
+
+        await cluster.AskAsync("rebalance stop");
+
+        await cluster.UntilTextAsync("module job ls", "cancelled (observed)");
+        Assert.DoesNotContain("(drained)", await cluster.AskAsync("rebalance plan"), StringComparison.Ordinal);
+        await cluster.AskAsync("rebalance drain osd.1");
+        await cluster.UntilTextAsync("config dump", "mgrp_drained");
+        Assert.DoesNotContain("osd.0", await cluster.AskAsync("config dump"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
     public async Task Printed_commands_drain_and_hold_without_a_job_and_their_reverse_restores_the_upmaps()
     {
         await using var cluster = await StartClusterAsync();

@@ -63,6 +63,7 @@ public sealed class TermFenceTests
     [InlineData("balancer on", "", "", false)]
     [InlineData("compact", "", "a", false)]
     [InlineData("config-key set", "mgr/.schedules/m/s/7", "", true)]
+    [InlineData("config-key set", "mgr/.health/m", "", true)]
     [InlineData("osd dump", "", "", true)]
     [InlineData("mon_status", "", "a", true)]
     public void An_ended_term_only_reads_and_stores_the_result_of_a_schedule(string prefix, string key, string daemon, bool isSent)

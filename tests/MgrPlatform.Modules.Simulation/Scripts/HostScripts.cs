@@ -22,6 +22,8 @@ internal static class HostScripts
         ("a manager crashes between its decision to fail over and the request", CrashBeforeYieldAsync),
         ("an upgrade keeps the code of a job that the manager has not loaded yet", UnscannedJobAsync),
         ("a command for a job arrives during a purge", JobDuringPurgeAsync),
+        ("an observed job is resumed and cancelled in act mode", s => ObservedJobAsync(s, isInStep: false)),
+        ("an observed job is in a step when its module is switched to act mode", s => ObservedJobAsync(s, isInStep: true)),
     ];
 
     private static async Task PreviousPackageAsync(Script s)
@@ -202,6 +204,35 @@ internal static class HostScripts
         await s.ReleaseLaterAsync(write);
         await s.ReplyAsync(purge, errno: 0);
         await s.WaitAsync(10);
+    }
+
+    private static async Task ObservedJobAsync(Script s, bool isInStep)
+    {
+        await s.SucceedAsync(new Order.Upgrade(Worker(s, "old")) { IsFirst = true });
+        await s.ReplyAsync(Send("module mode", "mode", "observe"), errno: 0);
+        var step = s.Hold($@"{JobOperator.Module} \d+ job");
+        await s.ReplyAsync(s.Call(new JsonObject { ["prefix"] = $"{JobOperator.Module} start", ["job"] = "old", ["key"] = "0" }), errno: 0);
+        await s.ReachAsync(step);
+        if (!isInStep)
+        {
+            await s.ReplyAsync(Send("module job pause", "job", "old/0"), errno: 0);
+            step.Release();
+            await s.WaitAsync(5);
+        }
+
+        var act = Send("module mode", "mode", "act");
+        await s.ReleaseLaterAsync(step);
+        await s.ReplyAsync(act, errno: 0);
+        foreach (var subcommand in (string[])["resume", "resume", "cancel"])
+        {
+            await s.WaitAsync(5);
+            await s.ReplyAsync(Send($"module job {subcommand}", "job", "old/0"));
+        }
+
+        await s.UntilAsync(() => s.World.History.Jobs.Unfinished.Count == 0, "the end of the job");
+
+        Task<CommandResult> Send(string prefix, string name, string value) =>
+            s.Call(new JsonObject { ["prefix"] = prefix, ["module"] = JobOperator.Module, [name] = value });
     }
 
     private static Code Worker(Script s, string job) => s.Version(

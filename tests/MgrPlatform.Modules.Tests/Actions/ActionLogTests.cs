@@ -97,7 +97,7 @@ public sealed class ActionLogTests
 
         await test.CallAsync("module purge", ("module", "a"), ("yes_i_really_mean_it", true));
 
-        Assert.Equal(["mgr/.actions/ab/0"], _backend.Store.Keys);
+        Assert.Equal(["mgr/.actions/ab/0", "mgr/.purges/a"], _backend.Store.Keys);
         Assert.Empty(log.Of("a"));
     }
 

@@ -157,7 +157,7 @@ public sealed class JobHostTests
     }
 
     [Fact]
-    public async Task An_observed_job_is_paused_before_its_first_real_step_or_cleanup()
+    public async Task An_observed_job_makes_no_change_in_act_mode_and_can_only_be_cancelled()
     {
         await using var host = await WalkerHost.StartAsync(static backend => backend.Publish("stats_status", """{"collecting": true}"""));
         await host.RunAsync("module mode walker observe");
@@ -167,19 +167,17 @@ public sealed class JobHostTests
         host.Backend.Publish("stats_status", "{}");
 
         Assert.Contains("observe mode", $"{(await host.UntilAsync("status", "paused"))["message"]}", StringComparison.Ordinal);
-        Assert.Empty(host.Calls);
+        Assert.Equal(-Errno.PermissionDenied, (await host.RunAsync("module job resume walker walk/a")).Code);
+        await host.RunAsync("module mode walker observe");
         await host.StepAsync();
         await host.UntilAsync("state", "1");
-        await host.RunAsync("module job cancel walker walk/a --force");
-
-        await host.RunAsync("module mode walker observe");
-        await host.RunAsync("walker start a");
-        await host.UntilAsync("state", "1");
         await host.RunAsync("module mode walker act");
-        await host.ChangeAsync("cancel");
+        Assert.Contains("without its clean-up", (await host.RunAsync("module job cancel walker walk/a")).Status, StringComparison.Ordinal);
 
-        await host.UntilAsync("status", "paused");
-        Assert.Equal("0", host.Calls);
+        await host.UntilAsync("status", "cancelled");
+        Assert.Empty(host.Calls);
+        await host.RunAsync("walker start a");
+        await host.UntilCallsAsync("0");
     }
 
     [Fact]
@@ -226,7 +224,7 @@ public sealed class JobHostTests
 
         Assert.EndsWith("and the unfinished job 'walk/a' without any clean-up\n", result.OutputText, StringComparison.Ordinal);
         await host.Test.UntilAsync("walker", static module => module.State == ModuleState.Disabled, "disabled");
-        Assert.DoesNotContain(host.Backend.Store.Keys, static key => key.Contains("walker", StringComparison.Ordinal));
+        Assert.Equal(["mgr/.purges/walker"], host.Backend.Store.Keys.Where(static key => key.Contains("walker", StringComparison.Ordinal)));
     }
 
     [Fact]

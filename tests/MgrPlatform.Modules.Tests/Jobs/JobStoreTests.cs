@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Storage;
@@ -58,6 +59,17 @@ public sealed class JobStoreTests
         var jobs = await new JobStore(_backend, "m").LoadAsync(Token);
 
         Assert.All(jobs, static job => Assert.True(JobModes.MustWait(job, isObserved: true)));
+    }
+
+    [Fact]
+    public void An_observed_job_that_release_0_10_has_paused_in_act_mode_is_still_observed()
+    {
+        var record = JsonNode.Parse(_backend.Store[Latest])!;
+        record["phase"] = "paused";
+        record["message"] = "its changes in observe mode were not made; cancel it with --force and start it again, or resume it";
+        _backend.SetStore([Latest], record.ToJsonString());
+
+        Assert.Equal([true, false], new JobStore(_backend, "m").Peek().Select(static job => job.Observed));
     }
 
     [Fact]

@@ -231,7 +231,8 @@ public sealed class StoreCopyTests
         await host.AskAsync("module purge hello --yes-i-really-mean-it");
         Assert.Empty(CopyPieces(host));
         Assert.Equal(listings + 1, host.KeyListings);
-        Assert.DoesNotContain(host.Test.Backend.Store.Keys, static key => key.Contains("hello", StringComparison.Ordinal));
+        Assert.Equal(
+            ["mgr/.purges/hello"], host.Test.Backend.Store.Keys.Where(static key => key.Contains("hello", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public sealed class HostDocumentsTests : IAsyncDisposable
             """)!;
         Assert.Equal(expected.ToJsonString(), Read("module_features")["a"]!.ToJsonString());
 
-        _host.Get<RunReports>().Forget("a", 1);
+        await _host.CallAsync(agent, "set_health_checks", """{"checks": {}}""");
         Assert.Empty(Read("module_features")["a"]!["health"]!.AsObject());
     }
 

@@ -27,9 +27,9 @@ public sealed class ReportBudgetTests
         Assert.Equal((11, 3, 1000L), (shown.Count, shown["SMALL"].Detail.Length, shown["NOISY_9"].Count));
         Assert.InRange(shown.Values.SelectMany(static check => check.Detail).Sum(static line => line.Length), 1, HealthBudget.MaxBytes);
         Assert.Equal("(749 more lines are not shown)", shown["NOISY_0"].Detail[^1]);
-        Assert.Single(host.Get<RunReports>().ExceededLimitsOf("noisy"));
+        Assert.Single(host.Get<HealthKeeper>().ExceededLimitsOf("noisy"));
         await host.CallAsync(agent, "set_health_checks", """{"checks": {"SMALL": {}}}""");
-        Assert.Empty(host.Get<RunReports>().ExceededLimitsOf("noisy"));
+        Assert.Empty(host.Get<HealthKeeper>().ExceededLimitsOf("noisy"));
     }
 
     [Fact]

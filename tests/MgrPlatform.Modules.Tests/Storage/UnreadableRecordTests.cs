@@ -14,6 +14,7 @@ public sealed class UnreadableRecordTests
     [InlineData("mgr/.modes/m", "act", "is damaged. The module is in observe mode")]
     [InlineData("mgr/.schedules/m/s/pause", "null", "is damaged. The schedule is paused")]
     [InlineData("mgr/.schedules/m/s/7", """{"format":1}""", "is damaged. The schedule counts from now")]
+    [InlineData("mgr/.purges/m", """{"format":1,"id":"../x"}""", "is damaged. The module does not start")]
     [InlineData("mgr/.packages/modules/m", """{"format":1,"current":{"version":"1","sha256":"../x"}}""", "is damaged")]
     [InlineData("mgr/.packages/managers/y", """{"format":1e99}""", "is damaged")]
     public async Task Health_names_an_unreadable_key_without_its_value_until_it_is_removed(string key, string value, string problem)

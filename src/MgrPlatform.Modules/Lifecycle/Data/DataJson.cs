@@ -8,5 +8,6 @@ namespace MgrPlatform.Modules.Lifecycle.Data;
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(PendingChange))]
+[JsonSerializable(typeof(PurgeRecord))]
 [JsonSerializable(typeof(StoreCopyRecord))]
 internal sealed partial class DataJson : JsonSerializerContext;

@@ -112,7 +112,7 @@ internal sealed partial class PendingChanges(HostEnvironment env, FeatureRegistr
                 }
             }
 
-            await (change.IsPurge ? PurgeRecordsAsync(module, copies, cancellationToken) : Task.CompletedTask);
+            await (change.IsPurge ? PurgeRecordsAsync(module, change, copies, cancellationToken) : Task.CompletedTask);
         }
 
         // Its own record goes last, or a change that it has replaced would come into force.
@@ -125,12 +125,17 @@ internal sealed partial class PendingChanges(HostEnvironment env, FeatureRegistr
         await copies.SweepAsync(finished.Select(static each => each.Data).OfType<StoreCopy>(), cancellationToken);
     }
 
-    private async Task PurgeRecordsAsync(string module, StoreCopies copies, CancellationToken cancellationToken)
+    private async Task PurgeRecordsAsync(string module, PendingChange change, StoreCopies copies, CancellationToken cancellationToken)
     {
         await (copies.Record.Copies.Length > 0 ? copies.PurgeAsync(cancellationToken) : Task.CompletedTask);
         foreach (var set in features.Records.Where(static set => set.IsPurged && set != PendingChange.Records))
         {
             await set.RemoveAllAsync(env.Backend, module, cancellationToken);
+        }
+
+        foreach (var step in features.PurgeSteps)
+        {
+            await step(module, change, cancellationToken);
         }
     }
 

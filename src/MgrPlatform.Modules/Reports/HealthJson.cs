@@ -1,0 +1,11 @@
+using System.Text.Json.Serialization;
+
+namespace MgrPlatform.Modules.Reports;
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    UseStringEnumConverter = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(HealthRecord))]
+internal sealed partial class HealthJson : JsonSerializerContext;
