@@ -228,7 +228,9 @@ class Mgr {
   }
 
   #setOption(module, name, value, localized) {
-    return this.#do('set_module_option', { module, name, value: value === null || value === undefined ? null : String(value), localized });
+    const params = { module, name, value: value === null || value === undefined ? null : String(value), localized };
+    // While the module loads, the host does not have its declarations.
+    return this.#do('set_module_option', module === this.name && this.#options.isSecret(name) ? { ...params, secret: true } : params);
   }
 
   async #do(method, params) {

@@ -122,6 +122,11 @@ class Options {
     return this.#stored.get(name);
   }
 
+  /** @param {string} name */
+  isSecret(name) {
+    return this.#declared.some((option) => option.name === name && option.secret);
+  }
+
   /** The value that this manager alone has (`x/interval`), or the common one. */
   localized(name) {
     const declaration = this.#declared.find((option) => option.name === name);

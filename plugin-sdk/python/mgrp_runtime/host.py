@@ -201,6 +201,8 @@ class Host:
             name, localized = name[len(self.mgr_id) + 1:], True
         params = {"module": module, "name": name, "value": value, "localized": localized}
         if module == self.module:
+            if self.options.is_secret(name):  # While the module loads, the host does not have its declarations.
+                params["secret"] = True
             self.options.write(key, value, lambda accepted: self._write("set_module_option", params, accepted))
             return
         try:

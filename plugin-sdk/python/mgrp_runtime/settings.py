@@ -130,6 +130,9 @@ class Options(LocalCopy):
             if option.get("secret"):
                 self._secrets.append(option["name"])
 
+    def is_secret(self, name: str) -> bool:
+        return name in self._secrets
+
     def value(self, name: str, localized: bool = False, real_times: bool = False) -> "Any":
         """The stored value, or None when none is stored (or the stored one does not fit its type). ceph-mgr's times are real numbers."""
         text = self.get("%s/%s" % (self._mgr_id, name)) if localized else None

@@ -106,7 +106,7 @@ public sealed partial class MessageShape
         ["set_health_checks.params"] = ["checks"],
         ["set_health_checks.params.checks"] = ["*"],
         ["set_health_checks.params.checks.*"] = ["severity", "summary", "explanation", "remedy", "count", "detail"],
-        ["set_module_option.params"] = ["module", "name", "value", "localized", "trigger", "schedule", "session"],
+        ["set_module_option.params"] = ["module", "name", "value", "localized", "secret", "trigger", "schedule", "session"],
         ["set_store.params"] = ["key", "value"],
         ["set_uri.params"] = ["uri", "name"],
         ["shutdown.result"] = ["state"],

@@ -154,10 +154,11 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         {
             // Like its store, these are the module's own state: 'balancer on' must work in observe mode.
             var isLoading = caller.Agent.Current?.Number != caller.Run;
+            var isSecret = isLoading && Flag(parameters, "secret");
             var stored = value;
             async Task WriteAsync()
             {
-                stored = await SetOptionAsync(module, name, value, localized, isLoading, CancellationToken.None);
+                stored = await SetOptionAsync(module, name, value, localized, isLoading, isSecret, CancellationToken.None);
                 if (caller.Agent.Current is { } successor && successor.Number > caller.Run)
                 {
                     successor.Calls?.LoadedState?.NoteOptionOfPredecessor();
@@ -170,7 +171,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
 
         async Task<CommandResult> SendAsync()
         {
-            await SetOptionAsync(module, name, value, localized, isLoading: false, cancellationToken);
+            await SetOptionAsync(module, name, value, localized, isLoading: false, isSecret: false, cancellationToken);
             return CommandResult.Done;
         }
 
@@ -199,9 +200,10 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
     /// <param name="isLoading">
     /// The module sets it while it is constructed, as cephadm does: it has not declared its options yet, so nothing is validated.
     /// </param>
+    /// <param name="isSecret">The runner reports that the option is secret, which the host cannot know while the module loads.</param>
     /// <returns>The text that was stored.</returns>
     private async Task<string?> SetOptionAsync(
-        string module, string name, string? value, bool localized, bool isLoading, CancellationToken cancellationToken)
+        string module, string name, string? value, bool localized, bool isLoading, bool isSecret, CancellationToken cancellationToken)
     {
         var option = localized ? $"{env.Backend.Identity.ManagerId}/{name}" : name;
         if (!isLoading)
@@ -216,7 +218,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             }
         }
 
-        await (secrets.IsSecret(module, modules.Find(module)?.Declarations, option)
+        await (isSecret || secrets.IsSecret(module, modules.Find(module)?.Declarations, option)
             ? secrets.SetAsync(module, option, value, env.Time.GetUtcNow(), cancellationToken)
             : env.Backend.SetOptionAsync(StoreKey.Of(module, option), value, cancellationToken));
         return value;
