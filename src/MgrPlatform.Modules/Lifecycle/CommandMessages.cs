@@ -50,6 +50,9 @@ internal static class CommandMessages
             return null;
         }
 
+        // Clients take a positive value for success, so a forgotten minus sign would turn an error into the exit code 0.
+        code = isCephPlugin ? code : -Math.Abs(code);
+
         if (response.TryGetProperty("findings", out var findings) && findings.ValueKind != JsonValueKind.Null)
         {
             return FindingsReply.Render(new CommandResult(code, output, status.GetString()!), findings, format, terminal, AddressFinding);
