@@ -53,8 +53,21 @@ public sealed class CommandValidator(ImmutableArray<ArgumentDeclaration> argumen
             .Except(replaced)
             .Except(Checks < ArgumentChecks.Values ? exceptions.Omitted : [])
             .FirstOrDefault(name => !converted.ContainsKey(name));
-        return missing is null ? converted : Refuse(command, missing, "is missing", out error);
+        if (missing is not null)
+        {
+            return Refuse(command, missing, "is missing", out error);
+        }
+
+        // The target ignores an unknown argument, so a misspelled filter would apply the command to everything.
+        var absent = exceptions.NotNull.Except(replaced).FirstOrDefault(name => !converted.ContainsKey(name));
+        return Checks >= ArgumentChecks.Values && absent is not null && FindUndeclared(converted) is { } unknown
+            ? Refuse(command, unknown, $"is unknown, and without '{absent}' the command would do more; rename or remove it", out error)
+            : converted;
     }
+
+    private string? FindUndeclared(JsonObject command) => command.Select(static member => member.Key)
+        .Except(["prefix", "format", "target", .. exceptions.NotNull])
+        .FirstOrDefault(name => Find(name) is null);
 
     private static JsonObject? Refuse(JsonObject command, string name, string problem, out string error)
     {

@@ -48,6 +48,21 @@ public sealed class ArgumentConversionTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("mon.", "mgr fail", "'name':'y'", "name")]
+    [InlineData("mon.", "health unmute", "'check':'OSD_DOWN'", "check")]
+    [InlineData("mon.", "osd crush rm", "'name':'osd.1','parent':'a'", "parent")]
+    [InlineData("mon.", "mgr fail", "'format':'json'", null)]
+    [InlineData("mon.", "mgr fail", "'who':'y','later':1", null)]
+    [InlineData("mon.", "osd out", "'ids':['1'],'later':1", null)]
+    public async Task A_misspelled_argument_does_not_widen_a_command(string target, string prefix, string given, string? refused)
+    {
+        var reply = await SendAsync(target, prefix, given);
+
+        Assert.Equal(refused is null ? 0 : -Errno.Invalid, (int)reply["retval"]!);
+        Assert.StartsWith(refused is null ? "" : $"the argument '{refused}' of", (string?)reply["stderr"], StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("osd reweight", "weight", "'heavy'", "a number, 0 to 1")]
     [InlineData("osd reweight", "weight", "1.5", "a number, 0 to 1")]
     [InlineData("osd pool set-quota", "field", "'bytes'", "one of max_objects, max_bytes")]
