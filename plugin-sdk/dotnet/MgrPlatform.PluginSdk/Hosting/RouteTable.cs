@@ -68,11 +68,12 @@ internal sealed class RouteTable
     private static bool IsSame(ParameterInfo first, ParameterInfo second) =>
         first.Member.HasSameMetadataDefinitionAs(second.Member) && first.Position == second.Position;
 
-    /// <summary>A route must not open a command to a weaker key.</summary>
+    /// <summary>A route must not open a command to a weaker key, nor ignore a role or a policy that it cannot evaluate.</summary>
     private static string DefaultPermission(MethodInfo method, ModuleRouteAttribute route) =>
         method.GetCustomAttribute<ModuleCommandAttribute>()?.Permission switch
         {
             "*" => "admin",
+            _ when FrameworkTypes.HasAuthorization(method) => "admin",
             null or "r" when route.Method.Equals("GET", StringComparison.OrdinalIgnoreCase) => "r",
             _ => "rw",
         };
