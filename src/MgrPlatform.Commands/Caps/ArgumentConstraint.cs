@@ -27,7 +27,8 @@ public sealed class ArgumentConstraint
     /// <remarks>The pattern is compiled on first use, because that takes milliseconds and most patterns are never used.</remarks>
     public static ArgumentConstraint Fits(string pattern)
     {
-        var dotnet = new Lazy<Regex?>(() => Compile(pattern));
+        // .NET reads [^[:space:]] as a bracket that allows a space, followed by ']'.
+        var dotnet = new Lazy<Regex?>(() => PosixPattern.HasClass(pattern) ? null : Compile(pattern));
         var posix = new Lazy<Regex?>(CompilePosix);
         return new ArgumentConstraint(
             "regex " + pattern, text => dotnet.Value?.IsMatch(text) == true || posix.Value?.IsMatch(text) == true);

@@ -24,9 +24,11 @@ internal static class PosixPattern
         ["[:xdigit:]"] = "0-9A-Fa-f",
     };
 
+    public static bool HasClass(string pattern) => Classes.Keys.Any(name => pattern.Contains(name, StringComparison.Ordinal));
+
     /// <summary>Whether a negated bracket has a backslash, as in <c>[^\s]</c>, and no class shows that POSIX is meant.</summary>
     public static bool ExcludesByEscape(string pattern) =>
-        !Classes.Keys.Any(name => pattern.Contains(name, StringComparison.Ordinal))
+        !HasClass(pattern)
         && pattern.Split("[^").Skip(1).Any(static bracket => bracket.Split(']')[0].Contains('\\', StringComparison.Ordinal));
 
     /// <summary>Returns null if a bracket is not closed or has an unknown class.</summary>

@@ -13,6 +13,8 @@ public sealed class RestrictedArgumentTests
     [InlineData("config-key get", "key regex \"[[:digit:][:upper:]_]+\"", "key", "\"A_1\"", true)]
     [InlineData("config-key get", "key regex \"[][:punct:]]\"", "key", "\"^\"", true)]
     [InlineData("config-key get", "key regex \"[^[:digit:]]\"", "key", "\"1\"", false)]
+    [InlineData("config-key get", "key regex \"a/[[:alnum:]]+\"", "key", "\"a/a]\"", false)]
+    [InlineData("config-key get", "key regex \"a[^[:space:]].*\"", "key", "\"a ], allow *\"", false)]
     [InlineData("config-key get", "key regex \"[[:nosuch:]]\"", "key", "\"n\"", false)]
     [InlineData("config-key get", "key regex \"[a\"", "key", "\"a\"", false)]
     [InlineData("config-key get", "key regex \"a)|(b\"", "key", "\"a/secret\"", false)]
