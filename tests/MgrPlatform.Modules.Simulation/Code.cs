@@ -149,6 +149,8 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
             ["standby"] = Standby,
             ["keep_ports"] = KeepsPorts,
             ["capabilities"] = capabilities,
+            ["sandbox"] = false, // The simulated runs are no processes.
+            ["held_changes"] = Has(Traits.Package) ? "fail" : "succeed",
             ["limits"] = new JsonObject { ["concurrency"] = 1 },
         };
         return JsonSerializer.SerializeToUtf8Bytes(manifest);

@@ -97,7 +97,7 @@ internal sealed class Disk(World world) : ILocalFiles, IPackageFiles
     {
         if (!_packages.TryGetValue(folder, out var plugin) && Directory.Exists(folder))
         {
-            _packages[folder] = plugin = PluginCatalog.Read(folder);
+            _packages[folder] = plugin = PluginCatalog.Read(folder, PluginOrigin.Package);
         }
 
         return plugin;

@@ -36,7 +36,7 @@ internal static class Upmaps
         var after = await host.GetPlacementModelAsync(cancellationToken);
         foreach (var pg in after.Pgs.Where(pg => wanted.TryGetValue(pg.Id, out var osds) && !pg.IsMappedTo(osds)))
         {
-            failures.TryAdd(pg.Id, "the OSD map does not show the change; to leave observe mode, run 'module mode rebalance act'");
+            failures.TryAdd(pg.Id, "the OSD map does not show the change");
         }
 
         return failures;

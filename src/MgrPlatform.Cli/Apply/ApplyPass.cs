@@ -36,7 +36,7 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
     private async Task ApplyAsync(WantedModule wanted)
     {
         var info = await client.FindSettledAsync(wanted);
-        var package = await PackageStep.PlanAsync(client, wanted, info, grants, _planned, report.Warnings);
+        var package = await PackageStep.PlanAsync(client, wanted, info, grants || wanted.IsGranted, _planned, report.Warnings);
         if (isDryRun && (package is not null || IsEnabled(info) != wanted.IsEnabled))
         {
             _planned.Add(wanted, package is null ? (string?)info?["version"] : package.Version);

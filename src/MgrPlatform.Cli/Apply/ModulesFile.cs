@@ -16,7 +16,7 @@ internal sealed class ModulesFile(string path, List<ApplyException> problems)
     private const int MaxOptions = 1000;
 
     private static readonly string[] ModuleKeys =
-        ["version", "file", "url", "sha256", "enabled", "mode", "options", "restore_data", "force", "no_data_copy"];
+        ["version", "file", "url", "sha256", "enabled", "mode", "options", "grant", "restore_data", "force", "no_data_copy"];
 
     /// <exception cref="ApplyException">The file cannot be parsed, has another format, or has too many mistakes.</exception>
     public List<WantedModule> Read()
@@ -70,6 +70,7 @@ internal sealed class ModulesFile(string path, List<ApplyException> problems)
             Sha256 = TextOf(entry.Find("sha256"))?.ToLowerInvariant(),
             Mode = entry.Find("mode")?.Text,
             IsEnabled = BooleanOf(entry.Find("enabled")) ?? true,
+            IsGranted = BooleanOf(entry.Find("grant")) ?? false,
             RestoresData = BooleanOf(entry.Find("restore_data")) ?? false,
             IsForced = BooleanOf(entry.Find("force")) ?? false,
             SkipsDataCopy = BooleanOf(entry.Find("no_data_copy")) ?? false,

@@ -133,8 +133,10 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
         var added = preview["difference"]?["added"]?.AsArray() ?? [];
         if ((bool)preview["needs_grant"]! && !grants)
         {
+            var reason = (string?)preview["grant_reason"] ?? "requests more access";
+            var access = added.Count == 0 ? "" : $" ({string.Join("; ", added)})";
             throw new ApplyException(
-                wanted.Line, $"{wanted.Name} {preview["version"]} requests more access ({string.Join("; ", added)}); --grant allows it");
+                wanted.Line, $"{wanted.Name} {preview["version"]} {reason}{access}; --grant allows it, and so does its key 'grant: true'");
         }
 
         List<string> notes = [.. added.Select(static access => $"+ {access}")];
@@ -147,7 +149,8 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
         var (stored, readable) = ((int)preview["store_version"]!["from"]!, (int)preview["store_version"]!["to"]!);
         if ((bool)preview["restores_data"]!)
         {
-            notes.Add("warning: this replaces the stored data with its copy from before the migration");
+            var reverted = preview["reverted_keys"] is { } count ? $", which reverts {count} key(s)" : "";
+            notes.Add($"warning: this replaces the stored data with its copy from before the migration{reverted}");
         }
         else if (readable < stored)
         {

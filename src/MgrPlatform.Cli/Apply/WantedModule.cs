@@ -25,5 +25,8 @@ internal sealed record WantedModule(string Name, long Line)
 
     public bool SkipsDataCopy { get; init; }
 
+    /// <summary>The package may have more access than the installed one, or no sandbox.</summary>
+    public bool IsGranted { get; init; }
+
     public IReadOnlyList<FileNode> Options { get; init; } = [];
 }

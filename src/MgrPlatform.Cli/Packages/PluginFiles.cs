@@ -121,8 +121,12 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         var assembly = plugin.Manifest is { Language: PluginLanguage.DotNet } dotNet ? dotNet.Assembly : null;
         var sdk = assembly is not null && _files.Sources.TryGetValue(InPackage(assembly), out var file) ? NeededSdk.Of(file) : null;
         var packed = Path.Combine(Scratch, "packed.json");
-        PackedManifest.Write(plugin, manifest, sdk, packed);
-        return packed;
+        PackedManifest.Write(Packed, manifest, sdk, packed);
+
+        // The default sandbox may conflict with a capability.
+        return ManifestReader.ReadFile(packed, isPacked: true).Problems is [var problem, ..]
+            ? throw Failure($"cannot pack {plugin.Name}: {PluginManifest.FileName}: {problem}")
+            : packed;
 
         // An entry can be spelled like ./hello.dll.
         string InPackage(string path) => Path.GetRelativePath(plugin.Folder, In(path));

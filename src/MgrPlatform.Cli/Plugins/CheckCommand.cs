@@ -275,6 +275,14 @@ internal static class CheckCommand
         {
             output.WriteLine($"  sandbox  none, and all capabilities, because there is no {PluginManifest.FileName}");
         }
+        else if (plugin.Manifest.Sandbox is null)
+        {
+            output.WriteLine("  sandbox  none, so installing its package needs --grant");
+        }
+        else if (plugin.Manifest.IsConfinedByDefault)
+        {
+            output.WriteLine("  sandbox  the default (mgrp 0.10.0 has none): no network, no programs, and only its own files");
+        }
 
         foreach (var grant in plugin.Manifest?.Sandbox?.Grants() ?? [])
         {

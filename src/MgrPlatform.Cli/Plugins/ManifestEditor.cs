@@ -25,7 +25,8 @@ internal static partial class ManifestEditor
             }
 
             var edited = Add(json, entry);
-            if (ManifestReader.Read(edited).Problems is [var problem, ..])
+            var (manifest, problems) = ManifestReader.Read(edited);
+            if ((problems.FirstOrDefault() ?? manifest!.FindSandboxConflict()) is { } problem)
             {
                 refusals.Add($"{entry.Member} was not added, because the manifest would then have this error: {problem}");
             }

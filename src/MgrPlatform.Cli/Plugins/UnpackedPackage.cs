@@ -16,7 +16,12 @@ internal sealed class UnpackedPackage : IDisposable
             using var reader = PackageReader.Open(package);
             var folder = Path.Combine(_scratch.FullName, reader.Contents.Name);
             reader.Unpack(folder, cancellationToken);
-            Plugin = PluginCatalog.Read(folder);
+            Plugin = PluginCatalog.Read(folder, PluginOrigin.Package);
+            if (Plugin.Manifest is not null)
+            {
+                PackedManifest.ConvertToDirectory(Plugin); // The temporary cluster loads it from its plugin path.
+                Plugin = PluginCatalog.Read(folder);
+            }
         }
         catch
         {

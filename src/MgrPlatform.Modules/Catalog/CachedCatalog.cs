@@ -34,6 +34,9 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
     /// <summary>Explicit paths are read as <see cref="PluginOrigin.WorkingCopy"/>.</summary>
     public bool HasWorkingCopies { get; init; }
 
+    /// <summary>The plugins below this directory are read as <see cref="PluginOrigin.Package"/>.</summary>
+    public string? PackageDirectory { get; init; }
+
     /// <summary>How many times a folder was read instead of checked.</summary>
     public long Reads { get; private set; }
 
@@ -122,6 +125,7 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
     {
         Reads++;
         var settled = time.GetUtcNow().ToUnixTimeSeconds() - SettleSeconds;
+        origin = PackageDirectory is not null && Posix.IsWithin(path, PackageDirectory) ? PluginOrigin.Package : origin;
         var isExplicit = origin == PluginOrigin.Explicit;
         origin = isExplicit && HasWorkingCopies ? PluginOrigin.WorkingCopy : origin;
         var plugin = PluginCatalog.ReadIfPlugin(path, origin, isExplicit ? _names.GetValueOrDefault(path) : null);

@@ -6,7 +6,7 @@ using MgrPlatform.Modules.Basics;
 namespace MgrPlatform.Modules.Catalog;
 
 /// <inheritdoc cref="ILocalFiles"/>
-internal sealed class LocalFiles(bool hasWorkingCopies) : ILocalFiles
+internal sealed class LocalFiles(bool hasWorkingCopies, string packageDirectory) : ILocalFiles
 {
     private const int ProbeBytes = 8192;
 
@@ -14,6 +14,7 @@ internal sealed class LocalFiles(bool hasWorkingCopies) : ILocalFiles
     private readonly CachedCatalog _folders = new(TimeProvider.System, DirectoryEvents.Shared) // Files have the real time.
     {
         HasWorkingCopies = hasWorkingCopies,
+        PackageDirectory = packageDirectory,
     };
 
     public IReadOnlyList<Plugin> Hidden => _folders.Hidden;

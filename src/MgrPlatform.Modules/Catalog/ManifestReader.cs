@@ -16,8 +16,9 @@ public static partial class ManifestReader
         new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true, MaxDepth = 16 };
 
     /// <summary>Reads a manifest from its file, which may be anything: a module can write in its own folder.</summary>
+    /// <inheritdoc cref="Read" path="/param"/>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public static (PluginManifest? Manifest, ImmutableArray<string> Problems) ReadFile(string path)
+    public static (PluginManifest? Manifest, ImmutableArray<string> Problems) ReadFile(string path, bool isPacked = false)
     {
         if (Posix.TryStat(path, followLink: true) is { IsFile: false })
         {
@@ -26,11 +27,15 @@ public static partial class ManifestReader
 
         using var file = File.OpenRead(path);
         var json = new byte[Math.Min(file.Length, MaximumLength + 1)];
-        return Read(json.AsMemory(0, file.ReadAtLeast(json, json.Length, throwOnEndOfStream: false)));
+        return Read(json.AsMemory(0, file.ReadAtLeast(json, json.Length, throwOnEndOfStream: false)), isPacked);
     }
 
     /// <summary>Reads a manifest; with problems there is no manifest.</summary>
-    public static (PluginManifest? Manifest, ImmutableArray<string> Problems) Read(ReadOnlyMemory<byte> json)
+    /// <param name="isPacked">
+    /// The manifest is that of a package. In that format, a missing <c>sandbox</c> means <c>false</c>, and a missing
+    /// <c>held_changes</c> means <c>succeed</c>.
+    /// </param>
+    public static (PluginManifest? Manifest, ImmutableArray<string> Problems) Read(ReadOnlyMemory<byte> json, bool isPacked = false)
     {
         if (json.Length > MaximumLength)
         {
@@ -40,7 +45,7 @@ public static partial class ManifestReader
         try
         {
             using var document = JsonDocument.Parse(new MemoryStream(json.ToArray()), Lenient);
-            return new Reader().Read(document.RootElement);
+            return new Reader(isPacked).Read(document.RootElement);
         }
         catch (JsonException) when (json.Span.Contains((byte)0))
         {
@@ -63,7 +68,7 @@ public static partial class ManifestReader
     [GeneratedRegex("^[a-z][a-z0-9_]{0,62}$")]
     internal static partial Regex NamePattern();
 
-    private sealed class Reader
+    private sealed class Reader(bool isPacked)
     {
         private readonly List<string> _problems = [];
 
@@ -112,6 +117,10 @@ public static partial class ManifestReader
             }
 
             var standby = Choice(root, "standby", required: false, "cold", "warm", "serve");
+            var hasSafeDefaults = !isPacked && !root.TryGetProperty(CephCompatibility.Field, out _);
+            var hasSandboxField = root.TryGetProperty("sandbox", out var sandboxField);
+            var isConfinedByDefault = !hasSandboxField && hasSafeDefaults && isolation == "child";
+            var sandbox = isConfinedByDefault ? PluginSandbox.Strictest : Sandbox(sandboxField);
             var manifest = new PluginManifest(
                 name,
                 ModuleText.OneLine(Text(root, "version", required: false, longest: MaxVersionLength) ?? "0.0.0"),
@@ -122,7 +131,7 @@ public static partial class ManifestReader
                 isolation == "host",
                 standby == "warm",
                 Capabilities(root),
-                Limits(root, language))
+                Limits(root, language, isConfined: sandbox is not null))
             {
                 Command = hasCommand ? Command(root, command) : [],
                 IsShared = isolation == "shared",
@@ -131,11 +140,14 @@ public static partial class ManifestReader
                 OutdatedLevel = OutdatedCode.ReadLevel(root, _problems),
                 StoreVersion = Integer(root, "store_version", 1, int.MaxValue, 1, path: ""),
                 KeepsPorts = Flag(root, "keep_ports", path: ""),
-                FailsHeldChanges = Choice(root, "held_changes", required: false, "succeed", "fail") == "fail",
+                FailsHeldChanges = Choice(root, "held_changes", required: false, "succeed", "fail") is { } held
+                    ? held == "fail"
+                    : hasSafeDefaults,
                 Requires = root.TryGetProperty("requires", out var requires)
                     ? new RequirementsReader(_problems).Read(requires)
                     : PluginRequirements.None,
-                Sandbox = root.TryGetProperty("sandbox", out var sandbox) ? new SandboxReader(_problems).Read(sandbox) : null,
+                Sandbox = sandbox,
+                UnconfinedLimits = isConfinedByDefault ? new Reader(isPacked).Limits(root, language, isConfined: false) : null,
                 Pages = root.TryGetProperty("pages", out var pages) ? new PagesReader(_problems).Read(pages) : [],
                 CapabilityFields = root.TryGetProperty("capabilities", out var granted) && granted.ValueKind == JsonValueKind.Object
                     ? [.. granted.EnumerateObject().Select(static field => field.Name)]
@@ -143,9 +155,11 @@ public static partial class ManifestReader
                 RepeatedKeys = [.. RepeatedKeys.Find(root)],
             };
             manifest = CephCompatibility.Apply(root, manifest, _problems);
-            if (manifest.Sandbox is not null && SandboxReader.FindConflict(manifest, manifest.Sandbox) is { } conflict)
+
+            // A conflict with the default sandbox is found when the module starts, because the operator may turn that sandbox off.
+            if (hasSandboxField && manifest.FindSandboxConflict() is { } conflict)
             {
-                _problems.Add($"sandbox: cannot be enforced, because {conflict}; remove one of the two fields");
+                _problems.Add($"sandbox: cannot be enforced, because {conflict}; to run without a sandbox, set \"sandbox\": false");
             }
 
             if (_problems.Count > 0 && manifest.Requires.MgrpMismatch is { } mismatch)
@@ -154,6 +168,21 @@ public static partial class ManifestReader
             }
 
             return _problems.Count == 0 ? (manifest, []) : (null, [.. _problems.Select(ModuleText.OneLine)]);
+        }
+
+        private PluginSandbox? Sandbox(JsonElement field)
+        {
+            if (field.ValueKind == JsonValueKind.Object)
+            {
+                return new SandboxReader(_problems).Read(field);
+            }
+
+            if (field.ValueKind is not (JsonValueKind.Undefined or JsonValueKind.False))
+            {
+                _problems.Add("sandbox: must be an object with the module's grants, such as {}, or false for no sandbox");
+            }
+
+            return null;
         }
 
         private (string Isolation, ScriptEngine Engine) Placement(JsonElement root, PluginLanguage language)
@@ -229,13 +258,12 @@ public static partial class ManifestReader
             };
         }
 
-        private PluginLimits Limits(JsonElement root, PluginLanguage language)
+        private PluginLimits Limits(JsonElement root, PluginLanguage language, bool isConfined)
         {
             // Modules of Ceph rely on one command at a time, and so may a simple program.
             var defaults = new PluginLimits { Concurrency = language is PluginLanguage.Python or PluginLanguage.Executable ? 1 : 64 };
-            if (root.TryGetProperty("sandbox", out _))
+            if (isConfined)
             {
-                // Manifests that predate the sandbox also predate these limits, and must keep working.
                 defaults = defaults with { Processes = 64, DataMib = 1024 };
             }
 

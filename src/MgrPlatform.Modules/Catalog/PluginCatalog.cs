@@ -49,7 +49,7 @@ public static class PluginCatalog
         folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
         try
         {
-            name ??= origin == PluginOrigin.Discovered ? null : FindDeclaredName(folder);
+            name ??= origin is PluginOrigin.Discovered or PluginOrigin.Package ? null : FindDeclaredName(folder);
             var libraries = new LibraryStampBuilder();
             var plugin = ReadUnsafe(folder, name ?? Path.GetFileName(folder), origin, libraries);
             return plugin with { Origin = origin, Libraries = libraries.StampOf(plugin.Language) };
@@ -125,7 +125,7 @@ public static class PluginCatalog
             };
         }
 
-        var (manifest, problems) = ManifestReader.ReadFile(file);
+        var (manifest, problems) = ManifestReader.ReadFile(file, isPacked: origin == PluginOrigin.Package);
         if (manifest is null)
         {
             return new Plugin(name, folder, null, $"{file}: {string.Join("; ", problems)}", stamp);
@@ -133,7 +133,9 @@ public static class PluginCatalog
 
         if (manifest.Name != name)
         {
-            var rule = origin == PluginOrigin.Discovered ? $"be the folder's name, '{name}'" : $"stay '{name}' until mgrp is restarted";
+            var rule = origin is PluginOrigin.Discovered or PluginOrigin.Package
+                ? $"be the folder's name, '{name}'"
+                : $"stay '{name}' until mgrp is restarted";
             return new Plugin(name, folder, null, $"{file}: name: '{manifest.Name}' must {rule}", stamp);
         }
 

@@ -49,8 +49,14 @@ public sealed record PluginManifest(
 
     public PluginRequirements Requires { get; init; } = PluginRequirements.None;
 
-    /// <summary>Null when the manifest has none: the module is unconfined, unless the operator imposes a sandbox.</summary>
+    /// <summary>Null means that the module is unconfined, unless the operator imposes a sandbox.</summary>
     public PluginSandbox? Sandbox { get; init; }
+
+    /// <summary>The manifest has no field <c>sandbox</c>, and so gets the strictest one.</summary>
+    public bool IsConfinedByDefault => UnconfinedLimits is not null;
+
+    /// <summary>The limits while the operator has turned off the default sandbox; null for a manifest without that sandbox.</summary>
+    internal PluginLimits? UnconfinedLimits { get; init; }
 
     public ImmutableArray<PluginPage> Pages { get; init; } = [];
 
@@ -59,4 +65,7 @@ public sealed record PluginManifest(
 
     /// <summary>The paths of the keys that the file has more than once.</summary>
     public ImmutableArray<string> RepeatedKeys { get; init; } = [];
+
+    /// <summary>Why the module cannot run in its own sandbox; null if it can, or has none.</summary>
+    public string? FindSandboxConflict() => Sandbox is null ? null : SandboxReader.FindConflict(this, Sandbox);
 }

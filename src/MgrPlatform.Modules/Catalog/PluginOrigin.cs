@@ -11,4 +11,7 @@ public enum PluginOrigin
 
     /// <summary>Like <see cref="Explicit"/>, but it gets no access to a real cluster, so the author's group may write to it.</summary>
     WorkingCopy,
+
+    /// <summary>It was unpacked from a package, whose manifest has other defaults; see <see cref="ManifestReader.Read"/>.</summary>
+    Package,
 }

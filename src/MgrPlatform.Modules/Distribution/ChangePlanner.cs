@@ -42,7 +42,14 @@ internal sealed class ChangePlanner(HostEnvironment env, ModuleDirectory modules
     {
         var key = StoreVersionRecord.Records.Prefix + code.Name;
         var version = (await env.Backend.ReadStoreAsync(key, cancellationToken)).GetValueOrDefault(key);
-        return DataPlan.Decide(code, new StoredData(env.Backend.Store.With(key, version), code.Name), order, env.Options.MaxStoreCopyBytes);
+        DataPlan Decide(int? revertedKeys) => DataPlan.Decide(
+            code, new StoredData(env.Backend.Store.With(key, version), code.Name), order, env.Options.MaxStoreCopyBytes, revertedKeys);
+
+        // Only an operator who restores the copy, or is advised to, needs the count.
+        var plan = Decide(revertedKeys: null);
+        return plan is { Fitting: { } copy, IsUndo: false } && order is { IsForced: false, Source: not DataOrder.Kind.Return }
+            ? Decide(await CountRevertedAsync(code.Name, copy, cancellationToken))
+            : plan;
     }
 
     /// <summary>The values that these options have in the section <c>mgr</c>, or are about to get. Null if there are no options.</summary>
@@ -140,6 +147,21 @@ internal sealed class ChangePlanner(HostEnvironment env, ModuleDirectory modules
         }
 
         return null;
+    }
+
+    /// <returns>Null if the copy is damaged, which its restore reports.</returns>
+    private async Task<int?> CountRevertedAsync(string module, StoreCopy copy, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var copies = new StoreCopies(env, module);
+            var old = await copies.LoadAsync(copy, cancellationToken);
+            return ModuleStore.CountDifferences(old, await copies.Store.ReadAsync(cancellationToken));
+        }
+        catch (CommandException)
+        {
+            return null;
+        }
     }
 
     private Task StoreAsync(string module, PendingChange change, CancellationToken cancellationToken) =>

@@ -34,6 +34,12 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
 
     public bool SkipsCopy { get; private init; }
 
+    /// <summary>How many keys differ between the present data and <see cref="Fitting"/>; null if that is not known.</summary>
+    public int? RevertedKeys { get; private init; }
+
+    /// <summary>A clause about <see cref="RevertedKeys"/>, to follow the description of the copy.</summary>
+    public string Reversion => RevertedKeys is { } count ? $", which reverts {count} key(s) that were added, changed or removed since" : "";
+
     /// <summary>Why nothing may be changed; null if the code may be committed.</summary>
     public CommandException? Refusal { get; private init; }
 
@@ -45,9 +51,9 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
     private string Name => Code.Version is "" ? Code.Folder : $"{Code.Name} {Code.Version}";
 
     /// <summary>A pure function. Its result stays true only while no run can migrate or write; see <see cref="PackageChanges"/>.</summary>
-    public static DataPlan Decide(Plugin code, StoredData data, DataOrder order, long maxCopyBytes)
+    public static DataPlan Decide(Plugin code, StoredData data, DataOrder order, long maxCopyBytes, int? revertedKeys = null)
     {
-        var plan = new DataPlan(code, data);
+        var plan = new DataPlan(code, data) { RevertedKeys = revertedKeys };
         var isUndo = !order.Restores && !order.IsForced && plan.CanUndo(order.Source);
         plan = plan with { Restored = order.Restores || isUndo ? plan.Fitting : null, IsUndo = isUndo, SkipsCopy = order.SkipsCopy };
         if (plan.Restored is null && plan.FindRefusal(order) is { } refusal)
@@ -69,7 +75,7 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
     /// <summary>What happens to the data, if the operator may not expect it; otherwise an empty string.</summary>
     public string Describe(DataOrder order) => Restored switch
     {
-        { } copy => $"note: the stored data is replaced with its copy ({copy.Describe()})"
+        { } copy => $"note: the stored data is replaced with its copy ({copy.Describe()}){Reversion}"
             + (HasMigrationCopy ? "" : "\nwarning: that copy may be older than the last migration")
             + (SkipsCopy && !order.SkipsCopy ? "\nwarning: the partly migrated data is too large to be kept as a copy" : ""),
         _ when IsDowngrade => $"warning: the stored data of version {From} was not converted, and now counts as version {To}",
@@ -99,7 +105,7 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
         var age = HasMigrationCopy ? "" : ", which may be older than the last migration";
         var remedy = Fitting is null || order.Source == DataOrder.Kind.Return
             ? "to start that code although it may misread the data, repeat the command with --force"
-            : $"repeat the command with --restore-data to restore its copy ({Fitting.Describe()}{age}), "
+            : $"repeat the command with --restore-data to restore its copy ({Fitting.Describe()}{age}){Reversion}, "
                 + "or with --force to start that code although it may misread the data";
         return new CommandException(Errno.PermissionDenied, $"{lack}{Conflict}, so nothing was changed; {remedy}");
     }

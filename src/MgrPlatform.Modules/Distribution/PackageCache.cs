@@ -26,6 +26,8 @@ internal sealed class PackageCache(ModuleHostOptions options) : IPackageFiles
 
     public string FolderOf(string sha256, string module) => Path.Combine(options.PackageDirectory, sha256, module);
 
+    public Plugin PluginOf(string module, string sha256) => PluginCatalog.Read(FolderOf(sha256, module), PluginOrigin.Package);
+
     /// <remarks>Each call checks a few of the code files in turn, because a package can have thousands.</remarks>
     public bool Has(string sha256, string module)
     {
@@ -47,17 +49,18 @@ internal sealed class PackageCache(ModuleHostOptions options) : IPackageFiles
     /// <exception cref="CommandException">The package cannot be fetched, or cannot run here.</exception>
     public async Task EnsureAsync(string module, StoredPackage package, PackageStore store, CancellationToken cancellationToken)
     {
-        var contents = FindIntact(package.Sha256) ?? (await AddAsync(
-            file => store.DownloadAsync(package, file, cancellationToken), package.Sha256, static _ => { }, cancellationToken)).Contents;
+        Task DownloadAsync(Stream file) => store.DownloadAsync(package, file, cancellationToken);
+        var contents = FindIntact(package.Sha256)
+            ?? (await AddAsync(DownloadAsync, package.Sha256, static (_, _) => { }, cancellationToken)).Contents;
         Check(FolderOf(package.Sha256, module), contents); // The host's Python may be another one than last time.
         NoteCodeFiles(package.Sha256, contents);
     }
 
     /// <param name="expected">Its checksum, where that is known.</param>
-    /// <param name="admit">May refuse it, before anything is unpacked.</param>
+    /// <param name="admit">Gets the package and its checksum, and may refuse it before anything is unpacked.</param>
     /// <exception cref="CommandException">The package is refused, and its files have been removed.</exception>
     public async Task<(PackageContents Contents, string Sha256)> AddAsync(
-        Func<Stream, Task> write, string? expected, Action<PackageReader> admit, CancellationToken cancellationToken)
+        Func<Stream, Task> write, string? expected, Action<PackageReader, string> admit, CancellationToken cancellationToken)
     {
         var staging = PrivateFolder.Ensure(Path.Combine(PrivateFolder.Ensure(options.PackageDirectory), Path.GetRandomFileName()));
         try
@@ -76,7 +79,7 @@ internal sealed class PackageCache(ModuleHostOptions options) : IPackageFiles
             }
 
             using var package = PackageReader.Open(archive);
-            admit(package);
+            admit(package, sha256);
             var folder = Path.Combine(staging, package.Contents.Name);
             package.Unpack(folder, cancellationToken);
             Check(folder, package.Contents);
@@ -125,7 +128,7 @@ internal sealed class PackageCache(ModuleHostOptions options) : IPackageFiles
 
     private void Check(string folder, PackageContents contents)
     {
-        var plugin = PluginCatalog.Read(folder);
+        var plugin = PluginCatalog.Read(folder, PluginOrigin.Package);
         var python = plugin.Language == PluginLanguage.Python ? new PythonPlanner(options).VersionFor(plugin) : null;
         var problem = plugin.Problem?.Replace(folder + "/", "", StringComparison.Ordinal)
             ?? (plugin.Version != contents.Version ? $"its {PluginManifest.FileName} is missing or has a different version" : null)

@@ -21,26 +21,9 @@ namespace MgrPlatform.Modules.Distribution;
 internal sealed partial class PackageChanges(
     HostEnvironment env, ModuleDirectory modules, ModuleRegistry plugins, ModuleCommandTable commands, AgentFactory agents,
     ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, ChangePlanner planner, ModuleArrival arrival,
-    PackageOptions options, VersionWatch versions, PackageLocks locks, RouteLocator routes)
+    PackageOptions options, VersionWatch versions, PackageLocks locks, RouteLocator routes, PackageTrust trust)
 {
     private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(30);
-
-    /// <inheritdoc cref="PackageRecords.Admit"/>
-    public string Admit(PackageRecords records, string sha256)
-    {
-        using var package = PackageReader.Open(cache.ArchiveOf(sha256));
-        return records.Admit(package);
-    }
-
-    /// <param name="sha256">A package in the cache.</param>
-    public bool IsSigned(string sha256)
-    {
-        using var package = PackageReader.Open(cache.ArchiveOf(sha256));
-        return !package.Signature.IsEmpty;
-    }
-
-    /// <param name="sha256">A package in the cache.</param>
-    public Plugin PluginOf(string module, string sha256) => PluginCatalog.Read(cache.FolderOf(sha256, module));
 
     /// <summary>Whether a package has the same files as the installed one. Releases of mgrp add different fields to a manifest.</summary>
     public bool IsRepack(PackageContents contents, string sha256, StoredPackage installed)
@@ -50,10 +33,10 @@ internal sealed partial class PackageChanges(
             return false;
         }
 
-        var present = PluginOf(contents.Name, installed.Sha256);
+        var present = cache.PluginOf(contents.Name, installed.Sha256);
         using var package = PackageReader.Open(cache.ArchiveOf(installed.Sha256));
         return present.Problem is null && contents.HasSameCode(package.Contents)
-            && PackedManifest.AreAlike(present, PluginOf(contents.Name, sha256));
+            && PackedManifest.AreAlike(present, cache.PluginOf(contents.Name, sha256));
     }
 
     /// <summary>Call it before the module's code is replaced or its data is exported, because only that code may show the form.</summary>
@@ -69,7 +52,7 @@ internal sealed partial class PackageChanges(
         if (PackageRecords.Installations.Find(env.Backend.Store, module).Value?.Current is { StoreVersion: null } package)
         {
             await TryFetchAsync(module, package, cancellationToken);
-            code = PluginOf(module, package.Sha256);
+            code = cache.PluginOf(module, package.Sha256);
         }
 
         if (JsonFormRecord.FindMissing(code, isRunning: false, env.Backend.Store) is { } form)
@@ -287,18 +270,20 @@ internal sealed partial class PackageChanges(
 
     /// <summary>Waits for an enabled module to work, and returns the end of a message about it.</summary>
     /// <param name="isCaller">The module itself has sent the command, so its next run cannot start before the reply.</param>
-    public async Task<string> StateAsync(string module, bool isEnabled, bool isCaller, CancellationToken cancellationToken)
+    /// <returns>That text, and whether the module was seen to fail.</returns>
+    public async Task<(string Text, bool HasFailed)> StateAsync(
+        string module, bool isEnabled, bool isCaller, CancellationToken cancellationToken)
     {
         var mode = modes.IsObserved(module) ? " in observe mode" : "";
         if (!isEnabled && !env.Backend.EnabledModules.Contains(module))
         {
             await planner.WaitAsync(module, static _ => true, cancellationToken);
-            return env.Options.Hints.Adapt($"; 'ceph mgr module enable {module}' starts it{mode}");
+            return (env.Options.Hints.Adapt($"; 'ceph mgr module enable {module}' starts it{mode}"), false);
         }
 
         if (isCaller)
         {
-            return $" and starts{mode} when this command has finished";
+            return ($" and starts{mode} when this command has finished", false);
         }
 
         var readiness = await arrival.WaitAsync(module, options.ArrivalTime, ArrivalTimeout, isEnabled, cancellationToken);
@@ -306,10 +291,12 @@ internal sealed partial class PackageChanges(
         var isPartial = agent is not null && LoadResult.OfStart(agent, commands).HasRefusedCommands;
         var running = isPartial ? $"has started{mode}, but it has commands that cannot be called" : $"runs{mode}";
         var reason = agent?.Status().Reason is { Length: > 0 } known ? known : readiness.Explain(module);
+        var hasFailed = readiness.HasFailed && (isEnabled || env.Backend.EnabledModules.Contains(module));
+        var problem = hasFailed ? "has failed" : "is not running yet";
         var state = readiness.WorksAfter(options.ArrivalTime)
             ? $" and {running}{NoteOnJobsWithoutCode(module)}"
-            : $"{mode} but is not running yet{ModuleAgent.Because(reason)}; see 'ceph module logs {module}'";
-        return env.Options.Hints.Adapt(state);
+            : $"{mode} but {problem}{ModuleAgent.Because(reason)}; see 'ceph module logs {module}'";
+        return (env.Options.Hints.Adapt(state), hasFailed);
     }
 
     /// <summary>Waits for the module to work, and adds its state to the reply.</summary>
@@ -318,7 +305,7 @@ internal sealed partial class PackageChanges(
     {
         var module = plugin.Name;
         var isCaller = client.Entity == $"mgr.{env.Backend.Identity.ManagerId}.{module}";
-        var state = await StateAsync(module, isEnabled, isCaller, cancellationToken);
+        var (state, hasFailed) = await StateAsync(module, isEnabled, isCaller, cancellationToken);
         if (DescribeSuccessor(plugin) is { } successor)
         {
             return outcome with { Summary = $"{outcome.Summary}, but another command has since {successor}" };
@@ -329,12 +316,13 @@ internal sealed partial class PackageChanges(
             && !env.Backend.EnabledModules.Contains(module)
             ? "warning: the migration of the stored data is unfinished, and runs again when the module is enabled"
             : "";
+        var failure = hasFailed && outcome.ChangesCode ? $"{module} {plugin.Version} does not work, but it stays installed" : null;
         return outcome with
         {
             Summary = outcome.Summary + state,
             Warnings = [.. outcome.Warnings, .. versions.FindStandbyProblems(module)],
             Note = PackageOutcome.Lines(outcome.Note, migration, sourceNote, routes.NoteOn(module)),
-            Failure = isCaller ? null : FindUnfinished(plugin),
+            Failure = isCaller ? null : FindUnfinished(plugin) ?? failure,
         };
     }
 
@@ -407,7 +395,7 @@ internal sealed partial class PackageChanges(
         {
             if (isCommand)
             {
-                Admit(await store.ReadAsync(cancellationToken), change.Wanted!.Current.Sha256);
+                trust.Admit(await store.ReadAsync(cancellationToken), change.Wanted!.Current.Sha256);
                 mirror.Have(module, change.Wanted.Current.Sha256);
             }
 

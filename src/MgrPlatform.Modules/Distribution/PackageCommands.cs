@@ -53,8 +53,15 @@ internal sealed class PackageCommands(
     private async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         var before = StoreCopyRecord.Records.List(env.Backend.Store).ToList();
-        var result = await RunAsync(request, cancellationToken);
         var named = Text(request, "module")?.Split('@')[0];
+        var isUpgrade = request.Prefix == "module upgrade" && !Flag(request, "dry_run");
+        var installed = isUpgrade ? PackageRecords.Installations.Find(env.Backend.Store, named!).Value?.Current : null;
+        var result = await RunAsync(request, cancellationToken);
+        if (installed is not null)
+        {
+            rollback.NoteUpgrade(named!, installed, result.IsSuccess);
+        }
+
         var evictions =
             from old in before
             where old.Name == named || (named is null && request.Prefix == "module install")
@@ -75,8 +82,7 @@ internal sealed class PackageCommands(
             {
                 "module search" => await SearchAsync(request, client.Token),
                 "module trust ls" => ListTrust(request, await store.ReadAsync(client.Token)),
-                "module export" => await transfer.ExportAsync(
-                    Text(request, "module")!, (int?)request.Command["copy"]?.GetValue<long>(), client.Token),
+                "module export" => await ExportAsync(request, client.Token),
                 _ when Flag(request, "dry_run") => await PreviewAsync(request, client.Token),
                 _ => await ChangeAndAuditAsync(request, client, limit.Token),
             };
@@ -111,7 +117,7 @@ internal sealed class PackageCommands(
             from trusted in records.TrustedKeys
             let cells = new[] { trusted.Name, PackageSignature.Fingerprint(trusted.Key), Convert.ToBase64String(trusted.Key) }
             select cells[..columns.Length];
-        var status = Policy(records.RequiresSignature) + (records.RequiresSandbox ? $"; {SandboxRule(isRequired: true)}" : "");
+        var status = Policy(records.ExpectsSignature) + (records.RequiresSandbox ? $"; {SandboxRule(isRequired: true)}" : "");
         return CommandOutput.Rows(request, columns, rows) with { Status = status };
     }
 
@@ -162,6 +168,12 @@ internal sealed class PackageCommands(
         return outcome.Failure is { } failure
             ? CommandResult.Failure(Errno.Invalid, $"{failure}\n{outcome.ToText().TrimEnd()}")
             : CommandResult.Success(outcome.ToText(), outcome.Note);
+    }
+
+    private async Task<CommandResult> ExportAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        using var held = mirror.Hold(); // The export may fetch the module's package, to learn the form of its values.
+        return await transfer.ExportAsync(Text(request, "module")!, (int?)request.Command["copy"]?.GetValue<long>(), cancellationToken);
     }
 
     private async Task<PackageOutcome> RemoveAsync(CommandRequest request, ClientWatch client, CancellationToken cancellationToken)
@@ -223,15 +235,18 @@ internal sealed class PackageCommands(
                 }
 
                 await SetAsync(PackageRecords.TrustPrefix + name, Convert.ToBase64String(key));
-                return $"key {PackageSignature.Fingerprint(key)} is trusted as '{name}'; {Policy(records.RequiresSignature)}";
+                return $"key {PackageSignature.Fingerprint(key)} is trusted as '{name}'; {Policy(!records.AllowsUnsigned)}";
             case "module trust rm":
                 await SetAsync(PackageRecords.TrustPrefix + name, null);
+                var isLast = records is { ExpectsSignature: true, RequiresSignature: false } && records.TrustedKeys.Count() == 1;
+                var policy = isLast ? $". No key is trusted now, so {Policy(isRequired: false)}" : "";
                 return records.TrustedKeys.Any(trusted => trusted.Name == name)
-                    ? $"key '{name}' is no longer trusted; installed packages that it signed keep running"
+                    ? $"key '{name}' is no longer trusted; installed packages that it signed keep running{policy}"
                     : $"no key was trusted as '{name}'";
             case "module trust require":
                 var isRequired = Text(request, "state") == "on";
-                await SetAsync(PackageRecords.RequiredKey, isRequired ? "on" : null);
+                await SetAsync(isRequired ? PackageRecords.RequiredKey : PackageRecords.UnsignedAllowedKey, "on");
+                await SetAsync(isRequired ? PackageRecords.UnsignedAllowedKey : PackageRecords.RequiredKey, null);
                 return Policy(isRequired);
             case "module trust require-sandbox":
                 var needsSandbox = Text(request, "state") == "on";
@@ -309,6 +324,7 @@ internal sealed class PackageCommands(
             Sha256 = order.Sha256 ?? entry.Sha256,
             Version = entry.Version,
             IsNewestOfIndex = order.Version is null,
+            IsFromPlainIndex = place.Scheme == Uri.UriSchemeHttp && order.Sha256 is null,
         };
     }
 

@@ -18,7 +18,7 @@ namespace MgrPlatform.Modules.Distribution;
 /// </summary>
 internal sealed class PackageInstaller(
     HostEnvironment env, ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, PackageChanges changes,
-    PackageReviewer reviewer, UpgradeWatch watch, ChangePlanner planner, ModuleSecrets secrets, PackageLocks locks)
+    PackageReviewer reviewer, UpgradeWatch watch, ChangePlanner planner, ModuleSecrets secrets, PackageLocks locks, PackageTrust trust)
 {
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan WatchPollInterval = TimeSpan.FromMilliseconds(200);
@@ -54,7 +54,7 @@ internal sealed class PackageInstaller(
             throw failure;
         }
 
-        return await changes.ConcludeAsync(outcome, changes.PluginOf(module, sha256), order.Enables, client, cancellationToken);
+        return await changes.ConcludeAsync(outcome, cache.PluginOf(module, sha256), order.Enables, client, cancellationToken);
     }
 
     /// <summary>Makes the checks of <see cref="InstallAsync"/>, but stores nothing and runs none of the package's code.</summary>
@@ -83,8 +83,8 @@ internal sealed class PackageInstaller(
         var condition = old?.Current.Sha256 != sha256 && UnfinishedJobs.Of(env.Backend, contents.Name) is [_, ..] jobs
             ? $"; it needs the code for {UnfinishedJobs.Describe(jobs)}, which a dry run cannot check"
             : "";
-        var data = await planner.DecideAsync(changes.PluginOf(contents.Name, sha256), order.Data, cancellationToken);
-        var replaced = old is null ? FindInPluginPaths(contents.Name) : changes.PluginOf(contents.Name, old.Current.Sha256);
+        var data = await planner.DecideAsync(cache.PluginOf(contents.Name, sha256), order.Data, cancellationToken);
+        var replaced = old is null ? FindInPluginPaths(contents.Name) : cache.PluginOf(contents.Name, old.Current.Sha256);
         review = review with { Refusal = review.Refusal ?? data.Refusal };
         try
         {
@@ -226,9 +226,9 @@ internal sealed class PackageInstaller(
                 ? PackageLocation.CopyAsync(url, file, PackageContents.MaxPackedBytes, cancellationToken)
                 : file.WriteAsync(order.Input, cancellationToken).AsTask(),
             order.Sha256,
-            package =>
+            (package, sha256) =>
             {
-                records.Admit(package);
+                trust.Admit(records, package, sha256, order.IsFromPlainIndex);
                 CheckIdentity(order, package.Contents);
             },
             cancellationToken);
@@ -270,10 +270,10 @@ internal sealed class PackageInstaller(
         {
             // A client repeats its command after a failover. The change was allowed then, but the client has not seen the difference.
             var replaced = old.Watch is null ? old.Current : old.Previous;
-            return reviewer.Review(records, contents.Name, sha256, replaced) with { NeedsGrant = false };
+            return reviewer.Review(records, contents.Name, sha256, replaced, isNewCode: false) with { GrantReason = null };
         }
 
-        var review = reviewer.Review(records, contents.Name, sha256, old?.Current);
+        var review = reviewer.Review(records, contents.Name, sha256, old?.Current, isNewCode: old?.Current.Version != contents.Version);
         return review with { Refusal = RefuseReplacement(order, contents, sha256, old) ?? review.Refusal };
     }
 
@@ -294,7 +294,7 @@ internal sealed class PackageInstaller(
                 Errno.Stale, $"this command was resent after a failover, and was not repeated: it had run, and {module} {present}");
         }
 
-        var signed = changes.Admit(records, sha256);
+        var signed = trust.Admit(records, sha256);
         var isSame = old?.Current.Version == contents.Version; // The review refuses other code of the same version.
         var review = Review(order, contents, sha256, records);
         if (isResent && old is { Watch: not null, Previous: { } replaced })
@@ -305,7 +305,7 @@ internal sealed class PackageInstaller(
 
         review.Enforce(order.Grants);
         var signatureWarnings = isSame ? FindLostSignature(module, old!.Current, sha256) : [];
-        var plugin = changes.PluginOf(module, sha256);
+        var plugin = cache.PluginOf(module, sha256);
         var loaded = await changes.TryAsync(plugin, order.Data, order.Options, client.Token);
         PackageOptionList.RefuseSecrets(order.Options, module, loaded.Declarations, secrets);
         var given = PackageOptionList.Validate(order.Options, module, loaded.Declarations);
@@ -361,7 +361,7 @@ internal sealed class PackageInstaller(
             Warnings =
             [
                 .. loaded.Declarations.LostCommands.Except(loaded.Errors), .. overrides, .. signatureWarnings,
-                .. ForeignExtensions.FindWarnings(plugin, env.Options),
+                .. ForeignExtensions.FindWarnings(plugin, env.Options), .. review.KernelWarning is { } gap ? [gap] : (string[])[],
             ],
         };
         return (outcome, wanted);
@@ -369,7 +369,7 @@ internal sealed class PackageInstaller(
 
     /// <summary>The summary reports no change in this case, but a rollback to the package may now be refused.</summary>
     private string[] FindLostSignature(string module, StoredPackage installed, string sha256) =>
-        installed.Sha256 != sha256 && cache.Has(installed.Sha256, module) && changes.IsSigned(installed.Sha256) && !changes.IsSigned(sha256)
+        installed.Sha256 != sha256 && cache.Has(installed.Sha256, module) && trust.IsSigned(installed.Sha256) && !trust.IsSigned(sha256)
             ? ["this unsigned file has replaced the signed one; install the signed file again to restore the signature"]
             : [];
 
@@ -410,7 +410,7 @@ internal sealed class PackageInstaller(
 
     private PendingWatch? NewWatch(PackageOrder order, string module, Installation? old) =>
         old is not null && order.WatchSeconds > 0 && env.Backend.EnabledModules.Contains(module)
-            ? new PendingWatch(watch.NewId(module), order.WatchSeconds, old.Previous, old.RolledBack)
+            ? new PendingWatch(UpgradeWatch.NewId(), order.WatchSeconds, old.Previous, old.RolledBack)
             {
                 FailingSchedules = string.Join(' ', watch.FindFailingWork(module)),
                 OlderOptions = old.PreviousOptions,

@@ -13,7 +13,10 @@ internal sealed record PackageOrder(string? Module, ReadOnlyMemory<byte> Input, 
     /// <summary>The operator named neither a version nor a package, so it must not replace a newer version.</summary>
     public bool IsNewestOfIndex { get; init; }
 
-    /// <summary>The operator allows wider capabilities and a wider sandbox.</summary>
+    /// <summary>The package and its checksum both come from an index that is read over HTTP.</summary>
+    public bool IsFromPlainIndex { get; init; }
+
+    /// <summary>The operator allows wider capabilities, a wider sandbox, or none.</summary>
     public bool Grants { get; init; }
 
     public DataOrder Data { get; init; }

@@ -20,6 +20,9 @@ internal sealed record PackageOutcome(string Summary, AccessDifference? Differen
     /// <summary>Why the command fails, although its change was made and is audited.</summary>
     public string? Failure { get; init; }
 
+    /// <summary>False for an import, which has done its work even if the module cannot run.</summary>
+    public bool ChangesCode { get; init; } = true;
+
     private string Line => ModuleText.OneLine(Summary);
 
     public static string Lines(params IEnumerable<string> lines) => string.Join('\n', lines.Where(static line => line.Length > 0));

@@ -13,10 +13,12 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, DataP
     public JsonObject ToJson()
     {
         var json = Review.Report.ToJson();
-        json["needs_grant"] = Review.NeedsGrant;
+        json["needs_grant"] = Review.GrantReason is not null;
+        json["grant_reason"] = Review.GrantReason;
         json["irreversible"] = IsIrreversible;
         json["data_copy"] = IsIrreversible && !Data.SkipsCopy;
         json["restores_data"] = Data.Restored is not null;
+        json["reverted_keys"] = Data.Restored is null ? null : Data.RevertedKeys;
         json["store_version"] = new JsonObject { ["from"] = Data.From, ["to"] = Data.To };
         return json;
     }
@@ -24,12 +26,17 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, DataP
     public string ToText(bool isGranted)
     {
         var remarks = string.Concat(Remarks().Select(static remark => $"{remark}\n"));
-        var grant = Review.NeedsGrant && !isGranted ? "; it requests more access, so the command needs --grant" : "";
+        var grant = Review.GrantReason is { } reason && !isGranted ? $"; it {reason}, so the command needs --grant" : "";
         return $"{Review.Report.ToText()}\n\n{remarks}Dry run: {Effect}{grant}\n";
     }
 
     private IEnumerable<string> Remarks()
     {
+        if (Review.KernelWarning is { } warning)
+        {
+            yield return $"warning: {warning}";
+        }
+
         if (IsIrreversible)
         {
             var wayBack = Data.SkipsCopy
@@ -40,7 +47,7 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, DataP
 
         if (Data.Restored is { } copy)
         {
-            yield return $"warning: this replaces the stored data with its copy ({copy.Describe()})";
+            yield return $"warning: this replaces the stored data with its copy ({copy.Describe()}){Data.Reversion}";
         }
         else if (Data.IsDowngrade)
         {

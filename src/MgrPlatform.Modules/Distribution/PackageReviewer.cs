@@ -9,13 +9,14 @@ namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>Checks a package's manifest against the cluster's policy, its requirements, and the version that it would replace.</summary>
 internal sealed class PackageReviewer(
-    HostEnvironment env, ModuleDirectory modules, SandboxPlanner sandboxes, PackageCache cache)
+    HostEnvironment env, ModuleDirectory modules, SandboxPlanner sandboxes, PackageCache cache, PackageTrust trust)
 {
     /// <param name="sha256">A package in the cache.</param>
     /// <param name="replaced">The installed package to compare it with; null for a first installation.</param>
-    public PackageReview Review(PackageRecords records, string module, string sha256, StoredPackage? replaced)
+    /// <param name="isNewCode">False for the installed code and for a rollback, because the operator has accepted that code.</param>
+    public PackageReview Review(PackageRecords records, string module, string sha256, StoredPackage? replaced, bool isNewCode)
     {
-        var plugin = PluginCatalog.Read(cache.FolderOf(sha256, module));
+        var plugin = cache.PluginOf(module, sha256);
         var manifest = plugin.Manifest ?? throw new CommandException(Errno.Invalid, $"cannot read the package: {plugin.Problem}");
         var before = FindAccess(module, replaced);
         var after = ModuleAccess.Of(manifest);
@@ -26,16 +27,28 @@ internal sealed class PackageReviewer(
 
         var difference = AccessDifference.Between(before, after);
 
-        // Installing is itself the operator's consent. Without a readable manifest, the installed version counts as sandboxed.
+        // Installing is itself the consent to capabilities and grants.
+        // Without a readable manifest, the installed version counts as sandboxed.
         var isGuarded = replaced is null
             ? records.RequiresSandbox && before is not null
             : records.RequiresSandbox || before is not { Sandbox: null };
+        var grantReason = isNewCode ? FindExposure(after, sha256) : null;
+        if (isGuarded && !difference.Added.IsEmpty && (grantReason is null || (after.Sandbox is null && before?.Sandbox is not null)))
+        {
+            grantReason = difference.From is null
+                ? "requests access, and the installed version cannot be read to compare it"
+                : "requests more access";
+        }
+
         using var package = PackageReader.Open(cache.ArchiveOf(sha256));
         return new PackageReview(
             new PackageReport(manifest, sha256, PackageSigner.Of(package, records.TrustedKeys), difference),
             difference,
-            NeedsGrant: isGuarded && !difference.Added.IsEmpty,
-            RefuseOutdated(plugin) ?? RefuseUnconfined(records, manifest) ?? RefuseUnmet(manifest));
+            grantReason,
+            RefuseOutdated(plugin) ?? RefuseUnconfined(records, manifest) ?? RefuseUnmet(manifest))
+        {
+            KernelWarning = after.Sandbox is null ? null : sandboxes.Kernel.Warning,
+        };
     }
 
     private static CommandException? RefuseOutdated(Plugin plugin) => OutdatedCode.FindRefusal(plugin) is { } reason
@@ -46,10 +59,24 @@ internal sealed class PackageReviewer(
     /// <summary>A manifest without a sandbox adds nothing to the one that the operator imposes.</summary>
     private static ModuleAccess Confined(ModuleAccess access) => access with { Sandbox = access.Sandbox ?? PluginSandbox.Strictest };
 
+    /// <summary>Why the package could read the manager's key; null if it cannot.</summary>
+    private string? FindExposure(ModuleAccess access, string sha256)
+    {
+        if (access.Sandbox is null)
+        {
+            return "would run without a sandbox, with all the rights of the manager";
+        }
+
+        // A bundled package is as trustworthy as the manager itself.
+        return sandboxes.Kernel.ConfinesFiles || trust.IsBundled(sha256)
+            ? null
+            : $"could read the manager's key in spite of its sandbox, because this host lacks {sandboxes.Kernel.MissingSupport}";
+    }
+
     /// <summary>The access of the replaced package, or else of the local module of that name, which may be a plugin folder.</summary>
     private ModuleAccess? FindAccess(string module, StoredPackage? replaced)
     {
-        if (replaced is not null && PluginCatalog.Read(cache.FolderOf(replaced.Sha256, module)).Manifest is { } manifest)
+        if (replaced is not null && cache.PluginOf(module, replaced.Sha256).Manifest is { } manifest)
         {
             return ModuleAccess.Of(manifest);
         }
@@ -82,7 +109,7 @@ internal sealed class PackageReviewer(
         {
             reason = setting.IsOff
                 ? $"the option {key} is 'off'; remove it with 'ceph config rm mgr {key}'"
-                : $"its manifest has no \"sandbox\"; add one, or impose one with 'ceph config set mgr {key} on --force'";
+                : $"the package has none; pack it with one, or impose one with 'ceph config set mgr {key} on --force'";
         }
         else if (sandboxes.Kernel.MissingSupport is { } missing)
         {

@@ -1,6 +1,6 @@
+using System.Collections.Concurrent;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Settings;
@@ -10,22 +10,37 @@ namespace MgrPlatform.Modules.Distribution;
 /// <summary><c>module rollback</c>. It undoes only the version that its sender has named, or that was installed when it arrived.</summary>
 internal sealed class PackageRollback(
     HostEnvironment env, PackageLocks locks, PackageStore store, PackageCache cache, PackageChanges changes, PackageReviewer reviewer,
-    UpgradeWatch watch, ChangePlanner planner)
+    PackageTrust trust, ChangePlanner planner)
 {
-    /// <param name="from">The version to undo; null for the one that is installed.</param>
+    /// <summary>For each module whose last upgrade has failed on this manager, the checksum of the package that it had before.</summary>
+    private readonly ConcurrentDictionary<string, string> _failedUpgrades = new(StringComparer.Ordinal);
+
+    /// <param name="before">The package that was installed when the upgrade arrived.</param>
+    public void NoteUpgrade(string module, StoredPackage before, bool hasSucceeded)
+    {
+        _failedUpgrades.TryRemove(module, out _);
+        if (!hasSucceeded)
+        {
+            _failedUpgrades[module] = before.Sha256;
+        }
+    }
+
+    /// <param name="from">The version to undo; null for that of the last upgrade.</param>
     public async Task<PackageOutcome> RollBackAsync(
         string module, string? from, bool isGranted, DataOrder order, string? request, ClientWatch client,
         CancellationToken cancellationToken)
     {
-        // An automatic rollback is committed long before the failed upgrade returns. Until then, the sender still means that upgrade.
-        var watched = watch.FindVersion(module);
-
         // A read from the monitors would also show a commit that is in progress, which the sender cannot have seen.
         var seen = PackageRecords.Installations.Find(env.Backend.Store, module).Value
             ?? (await store.ReadAsync(client.Token)).Find(module) ?? throw PackageInstaller.NotInstalled(module);
-        var isChangePending = seen.Change is { } id && PendingChange.Find(env.Backend.Store, module)?.Id == id;
         var shown = from ?? seen.Current.Version;
-        from ??= seen.RolledBackFrom is { } undone && (undone == watched || isChangePending) ? undone : seen.Current.Version;
+        if (from is null && seen is { RolledBackFrom: null, Previous: not null })
+        {
+            RefuseAfterFailedUpgrade(module, seen);
+        }
+
+        // After a rollback, the sender may not know of it: a script runs 'upgrade || rollback', or two operators react at once.
+        from ??= seen.RolledBackFrom ?? seen.Current.Version;
         if (seen.Previous is { } expected && PackageVersion.AreSame(from, seen.Current.Version))
         {
             await cache.EnsureAsync(module, expected, store, client.Token); // This may be a download, so it comes before the lock.
@@ -55,21 +70,21 @@ internal sealed class PackageRollback(
             await cache.EnsureAsync(module, previous, store, client.Token);
             try
             {
-                changes.Admit(records, previous.Sha256); // Its key may have lost the cluster's trust.
+                trust.Admit(records, previous.Sha256); // Its key may have lost the cluster's trust.
             }
             catch (CommandException error) when (error.Errno == Errno.PermissionDenied && records.RequiresSignature)
             {
                 // A signature that no trusted key verifies is refused even if signatures are not required.
-                var remedy = changes.IsSigned(previous.Sha256)
+                var remedy = trust.IsSigned(previous.Sha256)
                     ? ""
                     : ", and install that file, because a rollback uses the stored one"
                         + ". To allow unsigned packages, run 'ceph module trust require off'";
                 throw new CommandException(error.Errno, $"cannot roll back to {module} {previous.Version}: {error.Message}{remedy}");
             }
 
-            var review = reviewer.Review(records, module, previous.Sha256, old.Current);
+            var review = reviewer.Review(records, module, previous.Sha256, old.Current, isNewCode: false);
             review.Enforce(isGranted);
-            var plugin = changes.PluginOf(module, previous.Sha256);
+            var plugin = cache.PluginOf(module, previous.Sha256);
             var options = await planner.ReadRollbackOptionsAsync(module, old, client.Token);
             await changes.TryAsync(plugin, order, Allowed(options, isGranted), client.Token);
             options = await planner.ReadRollbackOptionsAsync(module, old, client.Token); // That load can take long.
@@ -101,6 +116,21 @@ internal sealed class PackageRollback(
     private static Dictionary<string, string?> Allowed(Dictionary<string, string?> options, bool isGranted) =>
         options.Where(option => isGranted || option.Key != OperatorSandbox.OptionName).ToDictionary();
 
+    private static string HowToGoFurther(string module, Installation installed) =>
+        $"to go back to {installed.Previous!.Version}, run 'ceph module rollback {module} --from {installed.Current.Version}'";
+
+    /// <summary>The sender probably means that upgrade. Undoing the one before it would delete the version that works.</summary>
+    private void RefuseAfterFailedUpgrade(string module, Installation installed)
+    {
+        if (_failedUpgrades.GetValueOrDefault(module) == installed.Current.Sha256)
+        {
+            throw new CommandException(
+                Errno.Stale,
+                $"nothing was changed, because the last upgrade of {module} has failed and left version {installed.Current.Version} "
+                    + $"installed; {HowToGoFurther(module, installed)}");
+        }
+    }
+
     /// <summary>Replies to a command that finds nothing to undo. It succeeds if that version was undone already.</summary>
     private async Task<PackageOutcome> RepeatAsync(
         string module, Installation installed, string from, DataOrder order, CancellationToken cancellationToken)
@@ -122,10 +152,12 @@ internal sealed class PackageRollback(
         if (order.IsForced)
         {
             await cache.EnsureAsync(module, installed.Current, store, cancellationToken);
-            await changes.TryFinishDowngradeAsync(changes.PluginOf(module, installed.Current.Sha256), installed, cancellationToken);
+            await changes.TryFinishDowngradeAsync(cache.PluginOf(module, installed.Current.Sha256), installed, cancellationToken);
         }
 
-        var rest = installed.Previous is null ? "the cluster keeps no older version" : "nothing was changed";
+        var rest = installed.Previous is null
+            ? "the cluster keeps no older version"
+            : env.Options.Hints.Adapt($"nothing was changed; {HowToGoFurther(module, installed)}");
         return new PackageOutcome($"{module} was already rolled back to {version}; {rest}")
         {
             Note = order.Restores ? DataPlan.NothingRestored : "",

@@ -91,8 +91,9 @@ internal sealed class StoreTransfer(
             return new PackageOutcome($"the import into {module} has begun, and is retried automatically") { Failure = unfinished };
         }
 
+        var reloaded = new PackageOutcome($"{summary}; {module} was reloaded") { ChangesCode = false };
         return env.Backend.EnabledModules.Contains(module) && modules.Find(module)?.Plugin is { } plugin
-            ? await changes.ConcludeAsync(new PackageOutcome($"{summary}; {module} was reloaded"), plugin, false, client, cancellationToken)
+            ? await changes.ConcludeAsync(reloaded, plugin, false, client, cancellationToken)
             : new PackageOutcome($"{summary} into {module}");
     }
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
@@ -32,7 +31,7 @@ internal sealed partial class UpgradeWatch(
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Entry> _entries = []; // By the watch's ID.
-    private readonly ConcurrentDictionary<string, string> _ownIds = []; // By module, the last watch that a command here has begun.
+
 
     public void Register(FeatureRegistry registry)
     {
@@ -81,18 +80,7 @@ internal sealed partial class UpgradeWatch(
         }
     }
 
-    public string NewId(string module) => _ownIds[module] = RandomNumberGenerator.GetHexString(16, lowercase: true);
-
-    /// <summary>The version of an upgrade whose client may still wait for the result, although it may be undone already.</summary>
-    public string? FindVersion(string module)
-    {
-        lock (_lock)
-        {
-            // A command on this manager that has not joined its watch has failed. The client of an earlier manager may yet resend.
-            bool IsAwaited(Entry entry) => entry.HasClient || entry.Watch.Id != _ownIds.GetValueOrDefault(module);
-            return _entries.Values.FirstOrDefault(each => each.Module == module && !each.Verdict.IsCompleted && IsAwaited(each))?.Version;
-        }
-    }
+    public static string NewId() => RandomNumberGenerator.GetHexString(16, lowercase: true);
 
     /// <summary>After <c>stopping</c> was cancelled.</summary>
     private Task WhenIdleAsync()
@@ -251,7 +239,7 @@ internal sealed partial class UpgradeWatch(
             // The mirror keeps trying to fetch it, and health reports why it cannot.
         }
 
-        var plugin = changes.PluginOf(module, previous.Sha256);
+        var plugin = cache.PluginOf(module, previous.Sha256);
         var data = await planner.DecideAsync(plugin, new DataOrder(DataOrder.Kind.Watch), stopping);
         var hasCopy = data.HasMigrationCopy && await IsWholeAsync(module, data.Fitting!);
         var leftovers = DescribeLeftovers(entry); // Before the restored code writes keys of its own.
@@ -287,7 +275,7 @@ internal sealed partial class UpgradeWatch(
         }
 
         await changes.SweepAsync(() => record.Packages, stopping);
-        var state = await changes.StateAsync(module, isEnabled: false, isCaller: false, stopping);
+        var (state, _) = await changes.StateAsync(module, isEnabled: false, isCaller: false, stopping);
         var withData = data.Restored is null ? "" : " with its data";
         var outcome = $"{module} {previous.Version} was restored{withData}{state}" + (leftovers is null ? "" : $"\nwarning: {leftovers}");
         return new CommandException(Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{outcome}");
@@ -296,6 +284,7 @@ internal sealed partial class UpgradeWatch(
     /// <summary>Only an operator may give up what the new version has stored.</summary>
     private static string DescribeRefusal(Entry entry, StoredPackage previous, DataPlan data, bool hasCopy)
     {
+        var count = data.RevertedKeys is { } keys ? $" and reverts {keys} key(s)" : "";
         var expectsRepeat = hasCopy && data.Data.Record.Value is not { AcceptsUndo: true };
         var cause = data.Code.Problem is null ? data.Conflict : $"this manager cannot read the store_version of {previous.Version}";
         cause += expectsRepeat ? ", and its migration was begun by code for an earlier mgrp" : "";
@@ -303,7 +292,7 @@ internal sealed partial class UpgradeWatch(
         {
             (false, _) => ("--force", $" if {previous.Version} can read the data"),
             (_, true) => ("--restore-data", ", which restores the store from before the migration"),
-            _ => ("--restore-data", $", which sets aside what {entry.Version} has stored since its migration"),
+            _ => ("--restore-data", $", which sets aside what {entry.Version} has stored since its migration{count}"),
         };
         var command = $"ceph module rollback {entry.Module} {flag} --from {entry.Version}";
         return $"it was not rolled back, because {cause}; upgrade to a corrected version, or run '{command}'{effect}";

@@ -150,19 +150,20 @@ public static class HostServices
         .AddScoped(static s => new PackageCache(s.Get<ModuleHostOptions>()))
         .AddScoped<IPackageFiles>(static s => s.Get<PackageCache>())
         .AddScoped(static s => new InstalledPackages(s.Get<HostEnvironment>(), s.Get<PackageCache>()))
+        .AddScoped(static s => new PackageTrust(s.Get<PackageOptions>(), s.Get<PackageCache>()))
         .AddScoped(static s => new PackageReviewer(
-            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<SandboxPlanner>(), s.Get<PackageCache>()))
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<SandboxPlanner>(), s.Get<PackageCache>(), s.Get<PackageTrust>()))
         .AddScoped(static s => new PackageChanges(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<ModuleCommandTable>(),
             s.Get<AgentFactory>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
             s.Get<ChangePlanner>(), s.Get<ModuleArrival>(), s.Get<PackageOptions>(), s.Get<VersionWatch>(), s.Get<PackageLocks>(),
-            s.Get<RouteLocator>()))
+            s.Get<RouteLocator>(), s.Get<PackageTrust>()))
         .AddScoped(static _ => new PackageLocks())
         .AddScoped(static s => new ChangePlanner(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PendingChanges>()))
         .AddScoped(static s => new PackageRollback(
             s.Get<HostEnvironment>(), s.Get<PackageLocks>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageChanges>(),
-            s.Get<PackageReviewer>(), s.Get<UpgradeWatch>(), s.Get<ChangePlanner>()))
+            s.Get<PackageReviewer>(), s.Get<PackageTrust>(), s.Get<ChangePlanner>()))
         .AddScoped(static s => new StoreTransfer(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageChanges>(), s.Get<ChangePlanner>(),
             s.Get<PackageLocks>()))
@@ -170,7 +171,7 @@ public static class HostServices
         .AddScoped(static s => new PackageInstaller(
             s.Get<HostEnvironment>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
             s.Get<PackageChanges>(), s.Get<PackageReviewer>(), s.Get<UpgradeWatch>(), s.Get<ChangePlanner>(), s.Get<ModuleSecrets>(),
-            s.Get<PackageLocks>()))
+            s.Get<PackageLocks>(), s.Get<PackageTrust>()))
         .AddFeature(static s => new RequiredModules(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>()))
         .AddFeature(static s => new PackageMirror(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<IPackageFiles>(), s.Get<HostSignals>()))

@@ -143,8 +143,13 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             : [];
 
     /// <summary>The folder's limits, but for those that an operator has set.</summary>
-    public PluginLimits LimitsOf(Plugin plugin, ModuleDeclarations declarations) =>
-        OperatorLimits.Apply(plugin.Limits, Name, OperatorLimits.AreReserved(plugin) ? [] : declarations.Options, OptionsFor(plugin));
+    public PluginLimits LimitsOf(Plugin plugin, ModuleDeclarations declarations)
+    {
+        var options = OptionsFor(plugin);
+        return plugin.Manifest?.UnconfinedLimits is { } unconfined && OperatorSandbox.Of(Name, options).IsOff
+            ? OperatorLimits.Apply(unconfined, Name, declarations.Options, options)
+            : OperatorLimits.Apply(plugin.Limits, Name, OperatorLimits.AreReserved(plugin) ? [] : declarations.Options, options);
+    }
 
     /// <summary>Null unless the loaded run's runtime was started with another <c>memory_mib</c> than the current one.</summary>
     public string? FindOutdatedHeapLimit() => Loaded is { Runner.Heap: { } heap } run && heap.MemoryMib != run.Limits.MemoryMib

@@ -72,7 +72,7 @@ public sealed class PackageReader : IDisposable
 
         using var json = new MemoryStream();
         ReadFiles(file => file.Path == PluginManifest.FileName ? json : Stream.Null, cancellationToken);
-        var (manifest, problems) = ManifestReader.Read(json.ToArray());
+        var (manifest, problems) = ManifestReader.Read(json.ToArray(), isPacked: true);
         if (manifest is null)
         {
             throw new CommandException(Errno.Invalid, $"the package's {PluginManifest.FileName} is invalid: {string.Join("; ", problems)}");

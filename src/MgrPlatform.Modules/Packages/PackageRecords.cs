@@ -15,6 +15,7 @@ internal sealed class PackageRecords(KeySnapshot keys)
     public const string TrustPrefix = Prefix + "trust/";
     public const string ManagerPrefix = Prefix + "managers/";
     public const string RequiredKey = Prefix + "require_signature";
+    public const string UnsignedAllowedKey = Prefix + "allow_unsigned";
     public const string SandboxRequiredKey = Prefix + "require_sandbox";
     public const string IndexKey = Prefix + "index";
 
@@ -45,7 +46,14 @@ internal sealed class PackageRecords(KeySnapshot keys)
 
     public IEnumerable<string> Modules => Installations.Names(keys);
 
+    /// <summary>The setting <c>module trust require on</c>, which exempts no package.</summary>
     public bool RequiresSignature => keys.ContainsKey(RequiredKey);
+
+    /// <summary>The setting <c>module trust require off</c>.</summary>
+    public bool AllowsUnsigned => !RequiresSignature && keys.ContainsKey(UnsignedAllowedKey);
+
+    /// <summary>A new package needs a signature. Unless the operator has decided, that is so once a key is trusted.</summary>
+    public bool ExpectsSignature => RequiresSignature || (!AllowsUnsigned && TrustedKeys.Any());
 
     /// <summary>The setting of <c>module trust require-sandbox</c>.</summary>
     public bool RequiresSandbox => keys.ContainsKey(SandboxRequiredKey);
@@ -75,34 +83,8 @@ internal sealed class PackageRecords(KeySnapshot keys)
 
     public VersionReport? ReportOf(string manager) => Reports.Find(keys, manager).Value;
 
-    /// <returns>A note about the signature, to print after the package's name.</returns>
-    /// <exception cref="CommandException">The cluster does not take it.</exception>
-    public string Admit(PackageReader package)
-    {
-        if (package.Signature.IsEmpty)
-        {
-            return RequiresSignature
-                ? throw new CommandException(
-                    Errno.PermissionDenied,
-                    "this cluster accepts signed packages only; sign the package with 'mgrp module sign FILE --key KEY'")
-                : "";
-        }
-
-        if (PackageSigner.Of(package, TrustedKeys).Name is { } signer)
-        {
-            return $" (signed by {signer})";
-        }
-
-        if (!RequiresSignature && !TrustedKeys.Any())
-        {
-            return " (signature not verified: no key is trusted)";
-        }
-
-        throw new CommandException(
-            Errno.PermissionDenied,
-            "the package was changed after it was signed, or its key is not trusted; see 'ceph module trust ls'. "
-                + "If you trust the signer, add the public key with 'ceph module trust add NAME -i FILE'");
-    }
+    public bool IsStored(string module, string sha256) =>
+        Installations.Find(keys, module).Value?.Packages.Any(package => package.Sha256 == sha256) == true;
 
     // A removal stores its record first, so that record counts only once the installation is gone.
     private string[]? RequestsOf(string module) =>

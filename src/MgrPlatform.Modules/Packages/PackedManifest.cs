@@ -7,14 +7,20 @@ namespace MgrPlatform.Modules.Packages;
 /// <summary>The manifest of a package: the author's, with the fields that tell other managers how to treat it.</summary>
 public static class PackedManifest
 {
+    private const string SandboxField = "sandbox";
+    private const string HeldChangesField = "held_changes";
+
+    /// <param name="plugin">With the manifest that <paramref name="source"/> contains.</param>
     /// <param name="sdk">See <see cref="NeededSdk"/>.</param>
-    public static void Write(Plugin plugin, string source, string? sdk, string target)
+    public static void Write(Plugin plugin, string source, string? sdk, string target) => Write(plugin, source, target, writer =>
     {
-        using var file = File.Create(target);
-        var readable = new JsonWriterOptions { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-        using var writer = new Utf8JsonWriter(file, readable);
-        writer.WriteStartObject();
-        ReadOtherFields(source).ForEach(field => field.WriteTo(writer));
+        // A package without this field is unconfined, and a manager of 0.10.0 refuses the value false.
+        if (plugin.Manifest!.IsConfinedByDefault)
+        {
+            writer.WriteStartObject(SandboxField);
+            writer.WriteEndObject();
+        }
+
         if (sdk is not null)
         {
             writer.WriteString(NeededSdk.Field, sdk);
@@ -22,23 +28,67 @@ public static class PackedManifest
 
         // A manager of 0.10.0 needs a level, which for a module of ceph-mgr is the one that it gives Ceph's own modules.
         writer.WriteString(OutdatedCode.LevelField, plugin.IsCephPlugin ? "0.7" : OutdatedCode.CurrentLevel);
-        writer.WriteEndObject();
+    });
+
+    /// <summary>Rewrites the manifest of an unpacked package, so that it means the same in a plugin directory.</summary>
+    public static void ConvertToDirectory(Plugin plugin)
+    {
+        var file = FileOf(plugin);
+        var records = ReadFields(file).Where(IsRecord).ToList();
+        Write(plugin, file, file, writer =>
+        {
+            records.ForEach(field => field.WriteTo(writer));
+            if (plugin is { IsCephPlugin: false, Manifest.Sandbox: null })
+            {
+                writer.WriteBoolean(SandboxField, false);
+            }
+        });
     }
 
-    /// <summary>Whether two unpacked manifests differ only in their layout and in these records.</summary>
+    /// <summary>Whether two unpacked manifests mean the same, and differ only in their layout and in these records.</summary>
     internal static bool AreAlike(Plugin one, Plugin other)
     {
-        var first = ReadOtherFields(Path.Combine(one.Folder, PluginManifest.FileName));
-        var second = ReadOtherFields(Path.Combine(other.Folder, PluginManifest.FileName));
+        var (first, second) = (ReadAuthorsFields(FileOf(one)), ReadAuthorsFields(FileOf(other)));
         return OutdatedCode.FindRefusal(one) == OutdatedCode.FindRefusal(other) && first.Count == second.Count
+            && one.Manifest!.FailsHeldChanges == other.Manifest!.FailsHeldChanges
             && first.Zip(second, static (a, b) => a.Name == b.Name && JsonElement.DeepEquals(a.Value, b.Value)).All(static same => same);
     }
 
-    private static List<JsonProperty> ReadOtherFields(string path)
+    private static void Write(Plugin plugin, string source, string target, Action<Utf8JsonWriter> writeMore)
+    {
+        var fields = ReadAuthorsFields(source);
+        using var file = File.Create(target);
+        var readable = new JsonWriterOptions { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+        using var writer = new Utf8JsonWriter(file, readable);
+        writer.WriteStartObject();
+        fields.ForEach(field => field.WriteTo(writer));
+        writer.WriteString(HeldChangesField, plugin.Manifest!.FailsHeldChanges ? "fail" : "succeed");
+        writeMore(writer);
+        writer.WriteEndObject();
+    }
+
+    private static string FileOf(Plugin plugin) => Path.Combine(plugin.Folder, PluginManifest.FileName);
+
+    private static bool IsRecord(JsonProperty field) =>
+        field.Name is OutdatedCode.LevelField or OutdatedCode.SchemaField or NeededSdk.Field;
+
+    private static List<JsonProperty> ReadAuthorsFields(string path)
+    {
+        var fields = ReadFields(path).Where(static field => !IsRecord(field) && field.Name != HeldChangesField).ToList();
+
+        // Of a repeated key, the last value counts.
+        if (fields.FindLastIndex(static field => field.Name == SandboxField) is >= 0 and var last
+            && fields[last].Value.ValueKind == JsonValueKind.False)
+        {
+            fields.RemoveAll(static field => field.Name == SandboxField);
+        }
+
+        return fields;
+    }
+
+    private static JsonElement.ObjectEnumerator ReadFields(string path)
     {
         var lenient = new JsonDocumentOptions { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
-        var fields = JsonElement.Parse(File.ReadAllText(path), lenient).EnumerateObject();
-        string[] records = [OutdatedCode.LevelField, OutdatedCode.SchemaField, NeededSdk.Field];
-        return [.. fields.Where(field => !records.Contains(field.Name))];
+        return JsonElement.Parse(File.ReadAllText(path), lenient).EnumerateObject();
     }
 }

@@ -58,7 +58,7 @@ public sealed record OperatorSandbox(string? Text)
         }
 
         var setting = new OperatorSandbox(text);
-        if (text == "on")
+        if (text.ToUpperInvariant() is "ON" or "TRUE" or "YES")
         {
             return setting with { Grants = PluginSandbox.Strictest };
         }

@@ -1,4 +1,3 @@
-using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
@@ -51,9 +50,8 @@ internal sealed class SandboxPlanner(HostEnvironment env, Func<KeySnapshot> stor
             return Kernel.MissingSupport is { } missing ? $"{Required}, and this host cannot confine the module: it lacks {missing}" : null;
         }
 
-        // Ceph's modules, and other directories without a sandbox, were put on this host by its administrator.
-        var isPackage = Posix.IsWithin(plugin.Folder, env.Options.PackageDirectory);
-        return isPackage || plugin.Manifest?.Sandbox is not null
+        // Ceph's modules, and other directories that declare no sandbox, were put on this host by its administrator.
+        return plugin.Origin == PluginOrigin.Package || plugin.Manifest is { Sandbox: not null, IsConfinedByDefault: false }
             ? $"{Required}, and the module would run unconfined, because {policy.Reason}; "
                 + $"'ceph config set mgr {OperatorSandbox.KeyOf(plugin.Name)} on' confines it"
             : null;

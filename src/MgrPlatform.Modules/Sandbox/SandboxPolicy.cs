@@ -61,7 +61,7 @@ internal sealed record SandboxPolicy(OperatorSandbox Operator)
             }
             else
             {
-                reason = "its manifest has no \"sandbox\"";
+                reason = "its manifest asks for no sandbox";
             }
 
             return policy with { Reason = reason };
@@ -71,7 +71,11 @@ internal sealed record SandboxPolicy(OperatorSandbox Operator)
         var conditional = sandbox with { UnlessOption = sandbox.UnlessOption ?? plugin.Manifest?.Sandbox?.UnlessOption };
         if (plugin.Manifest is { } manifest && SandboxReader.FindConflict(manifest, conditional) is { } conflict)
         {
-            return policy with { Refusal = $"{key} cannot be enforced, because {conflict}; remove it with 'ceph config rm mgr {key}'" };
+            var refusal = manifest.IsConfinedByDefault
+                ? $"it runs in a sandbox, and {conflict}. Add that to \"sandbox\" in {PluginManifest.FileName}. If it writes through "
+                    + $"librados, set \"sandbox\": false instead, or run 'ceph config set mgr {key} off'"
+                : $"{key} cannot be enforced, because {conflict}; remove it with 'ceph config rm mgr {key}'";
+            return policy with { Refusal = refusal };
         }
 
         // Both, because only the module knows whether it reads the option per manager.

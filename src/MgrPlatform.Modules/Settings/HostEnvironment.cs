@@ -11,7 +11,7 @@ internal sealed record HostEnvironment(ModuleHostOptions Options, IModuleBackend
 
     public ILogger Logger { get; } = Loggers.CreateLogger("MgrPlatform.Modules");
 
-    public ILocalFiles Files { get; init; } = new LocalFiles(Options.HasWorkingCopies);
+    public ILocalFiles Files { get; init; } = new LocalFiles(Options.HasWorkingCopies, Options.PackageDirectory);
 
     /// <summary>The state machines' clock: the time since the host was created.</summary>
     public TimeSpan Clock() => Time.GetElapsedTime(_started);

@@ -28,7 +28,7 @@ internal sealed class HundredModules : IBenchmark
     private static void Write(string plugins, string name, string language, string place)
     {
         TestModuleHost.WriteFile(plugins, name, "plugin.json", $$"""
-            {"name": "{{name}}", "language": "{{language}}", {{place}}, "capabilities": {"documents": ["osd_map"]} }
+            {"name": "{{name}}", "language": "{{language}}", {{place}}, "sandbox": false, "capabilities": {"documents": ["osd_map"]} }
             """);
         TestModuleHost.WriteFile(plugins, name, "module.py", $"""
             from mgr_module import CLIReadCommand, MgrModule

@@ -29,6 +29,32 @@ public sealed class PackedManifestTests : IDisposable
     }
 
     [Theory]
+    [InlineData("", "{}", "fail")]
+    [InlineData(""" "sandbox": false, "held_changes": "succeed" """, null, "succeed")]
+    [InlineData(""" "sandbox": {"programs": true} """, """{"programs":true}""", "fail")]
+    [InlineData(""" "isolation": "shared" """, null, "fail")]
+    [InlineData(""" "compatibility": "ceph-mgr" """, null, "succeed")]
+    public async Task A_package_spells_out_the_defaults_so_that_every_manager_reads_it_alike(string fields, string? sandbox, string held)
+    {
+        _plugin.Write("plugin.json", $$"""{"name": "hello", "language": "python", {{fields}} }""");
+
+        var (folder, _) = await _plugin.CollectAsync();
+
+        var packed = JsonNode.Parse(File.ReadAllText($"{folder}/plugin.json"))!;
+        Assert.Equal((sandbox, held), (packed["sandbox"]?.ToJsonString(), (string?)packed["held_changes"]));
+    }
+
+    [Fact]
+    public async Task A_module_that_cannot_run_in_the_default_sandbox_is_not_packed()
+    {
+        _plugin.Write("plugin.json", """{"name": "hello", "language": "python", "capabilities": {"rados": true}}""");
+
+        var error = await Assert.ThrowsAsync<CommandLineException>(() => _plugin.CollectAsync());
+
+        Assert.EndsWith("set \"sandbox\": false", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData(""" "sdk_version": "0.9.0" """)]
     public async Task A_dotnet_package_records_the_SDK_of_its_assembly(string fields)

@@ -196,7 +196,7 @@ public sealed class CheckCommandTests
 
         var denied = await CheckAsync();
         var text = await File.ReadAllTextAsync(manifest, token);
-        await File.WriteAllTextAsync(manifest, text.Replace("{}", """{"programs": true}""", StringComparison.Ordinal), token);
+        await File.WriteAllTextAsync(manifest, text.Insert(1, """ "sandbox": {"programs": true}, """), token);
         var granted = await CheckAsync();
 
         Assert.Equal(1, denied.ExitCode);

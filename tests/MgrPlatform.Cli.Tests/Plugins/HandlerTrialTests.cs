@@ -14,7 +14,8 @@ public sealed class HandlerTrialTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public Task Check_reports_the_handlers_that_throw_and_keeps_an_unconfined_module_offline() => CheckAsync("");
+    public Task Check_reports_the_handlers_that_throw_and_keeps_an_unconfined_module_offline() =>
+        CheckAsync(""" "sandbox": false, """);
 
     private static async Task CheckAsync(string sandbox)
     {

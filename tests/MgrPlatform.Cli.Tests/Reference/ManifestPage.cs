@@ -60,7 +60,7 @@ internal static class ManifestPage
 
         if (field["type"] is JsonArray types)
         {
-            return $"{types[0]}, or `*`";
+            return $"{types[0]}, or `{((string?)types[1] == "boolean" ? "false" : "*")}`";
         }
 
         return (string?)field["type"] switch

@@ -31,9 +31,9 @@ public sealed class StoreRestoreTests
             more: "def migrate_store(self, old): [self.set_store(key, 'half') for key in ('city', 'raw', 'new')]; 1 / 0",
             fields: """ "store_version": 2, "capabilities": {"store": ["*"]} """);
         Assert.Equal(0, (await CephAsync($"module import hello -i {file}")).ExitCode);
-        Assert.Equal(0, (await CephAsync($"module install -i {TestPackage.Make(cluster.Folder, "1.0.0")}")).ExitCode);
+        Assert.Equal(0, (await CephAsync($"module install --grant -i {TestPackage.Make(cluster.Folder, "1.0.0")}")).ExitCode);
 
-        var upgrade = await CephAsync($"module upgrade hello -i {broken} --option log_level=debug");
+        var upgrade = await CephAsync($"module upgrade hello --grant -i {broken} --option log_level=debug");
 
         Assert.Contains("hello 1.0.0 was restored with its data and runs", upgrade.Error, StringComparison.Ordinal);
         await CephAsync($"module export hello -o {file}.after");

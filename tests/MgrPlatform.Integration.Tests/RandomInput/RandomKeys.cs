@@ -30,7 +30,7 @@ internal sealed class RandomKeys(Mutator random, List<KeyValuePair<string, strin
     {
         var package = await File.ReadAllBytesAsync(TestPackage.Make(cluster.Folder, "1.0.0"), TestContext.Current.CancellationToken);
         var installed = await cluster.Dev.Admin.Client.Manager.CommandAsync(
-            """{"prefix": "module install"}""", package, Eventually.Limit, TestContext.Current.CancellationToken);
+            """{"prefix": "module install", "grant": true}""", package, Eventually.Limit, TestContext.Current.CancellationToken);
         Assert.True(installed.IsSuccess, installed.Status);
         await cluster.AskAsync("module secret set planner token", "s3cr3t-value");
         await cluster.AskAsync("module mode planner observe");

@@ -45,7 +45,7 @@ public sealed class TravellingModuleTests : IAsyncDisposable
     {
         await StartClusterAsync(CephRelease.Pacific);
         await StartAsync("a", "b");
-        await Cluster.AskAsync($"module install -i {Package("1.0.0")}", Token);
+        await Cluster.AskAsync($"module install --grant -i {Package("1.0.0")}", Token);
         var fuse = Path.Combine(Cluster.Folder, "fuse");
         var broken = TestPackage.Make(Cluster.Folder, "2.0.0", more: $"""
             def serve(self):
@@ -53,7 +53,7 @@ public sealed class TravellingModuleTests : IAsyncDisposable
                     while not os.path.exists('{fuse}'): time.sleep(0.05)
                     raise ValueError('serve broke')
             """);
-        var upgrade = $"module upgrade hello -i {Cluster.PathInside(Path.GetFileName(broken))}";
+        var upgrade = $"module upgrade hello --grant -i {Cluster.PathInside(Path.GetFileName(broken))}";
 
         var interrupted = Cluster.CephAsync($"{upgrade} --watch-seconds 120", Token);
         await Eventually.SeeAsync(() => Cluster.AskAsync("hello", Token), static text => text.Trim() == "2.0.0", "2.0.0 answers", Token);
@@ -88,10 +88,10 @@ public sealed class TravellingModuleTests : IAsyncDisposable
         values["binary"] = [0xff, 0x00, 0xc3];
         values["empty"] = [];
         var original = new StoreExport("hello", 1, null, null, values).ToBytes();
-        await Cluster.AskAsync($"module install -i {Package("1.0.0")}", Token);
+        await Cluster.AskAsync($"module install --grant -i {Package("1.0.0")}", Token);
         const string Fields = """ "store_version": 2, "capabilities": {"store": ["*"]} """;
         var second = await File.ReadAllBytesAsync(TestPackage.Make(Cluster.Folder, "2.0.0", more: Step, fields: Fields), Token);
-        const string Upgrade = """{"prefix": "module upgrade", "module": "hello", "option": ["log_level=info"]}""";
+        const string Upgrade = """{"prefix": "module upgrade", "module": "hello", "grant": true, "option": ["log_level=info"]}""";
         const string Rollback = """{"prefix": "module rollback", "module": "hello", "restore_data": true}""";
 
         Assert.Equal(original, await InterruptAsync("""{"prefix": "module import", "module": "hello"}""", original, "1.0.0"));
@@ -158,10 +158,10 @@ public sealed class TravellingModuleTests : IAsyncDisposable
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
         var asking = AskAsync(timer);
         await UntilRepliedAsync("absent"); // A new manager holds an unknown command until it knows all of its modules.
-        await StepAsync($"module install -i {Package("1.0.0")}", kills);
+        await StepAsync($"module install --grant -i {Package("1.0.0")}", kills);
         Assert.Equal("1.0.0", (await Cluster.AskAsync("hello", Token)).Trim());
         await UntilRepliedAsync("1.0.0");
-        await StepAsync($"module upgrade hello -i {Package("2.0.0")} --watch-seconds 1", kills);
+        await StepAsync($"module upgrade hello --grant -i {Package("2.0.0")} --watch-seconds 1", kills);
         await UntilAllHaveAsync("2.0.0");
         await UntilRepliedAsync("2.0.0");
         await StepAsync("module rollback hello", kills);

@@ -4,9 +4,6 @@ namespace MgrPlatform.Modules.Simulation.Model;
 /// <param name="SeenVersion">What <c>module info</c> showed as installed just before it; null if that failed.</param>
 internal sealed record Attempt(Order Order, Term Term, int? SeenVersion)
 {
-    /// <summary>The upgrades whose clients were still waiting for this manager's reply.</summary>
-    public IReadOnlyList<Code> OpenUpgrades { get; set; } = [];
-
     /// <summary>Its place in <see cref="Expectation.Acted"/>.</summary>
     public ulong Bit { get; set; }
 

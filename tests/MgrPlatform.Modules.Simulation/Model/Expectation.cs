@@ -156,7 +156,7 @@ internal sealed record Expectation
         }
 
         var meant = order.From?.Version ?? attempt.SeenVersion ?? Installed.Code.Version;
-        var isOvertaken = order.From is null && Undone is not null && attempt.OpenUpgrades.Contains(Undone);
+        var isOvertaken = order.From is null && Undone is not null;
         return meant != Installed.Code.Version || isOvertaken
             ? []
             : (WithPreviousOption() with { Installed = new Package(previous.Code), IsWatched = false, Undone = null }).FitData(order);

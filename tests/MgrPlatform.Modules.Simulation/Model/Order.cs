@@ -46,7 +46,7 @@ internal abstract record Order(string Module)
 
         public JsonObject Arguments()
         {
-            var command = new JsonObject { ["prefix"] = IsFirst ? "module install" : "module upgrade" };
+            var command = new JsonObject { ["prefix"] = IsFirst ? "module install" : "module upgrade", ["grant"] = true };
             if (WatchSeconds is { } seconds)
             {
                 command["watch_seconds"] = seconds;

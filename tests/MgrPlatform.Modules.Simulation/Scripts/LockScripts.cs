@@ -22,6 +22,7 @@ internal static class LockScripts
         ("a resent upgrade reports its watch, and does not load the package again", ResentDuringWatchAsync),
         ("a resent rollback does not undo a later upgrade", ResentRollbackAsync),
         ("a rollback during an undo that the next manager finishes goes back once", UndoAfterFailoverAsync),
+        ("a plain rollback after an upgrade that did not load keeps the version", RollbackAfterRefusalAsync),
         ("a rollback does not undo a version that is installed again while it waits", ReinstalledAsync),
         ("a package that loses its trust during the command is not committed", TrustAsync),
         ("a rollback does not load a package that is no longer trusted", UntrustedRollbackAsync),
@@ -136,6 +137,17 @@ internal static class LockScripts
         await s.ReleaseLaterAsync(attempt);
         await s.ReplyAsync(rollback);
         await s.SettleAsync(second);
+    }
+
+    private static async Task RollbackAfterRefusalAsync(Script s)
+    {
+        var (first, second) = (s.Version(), s.Version());
+        await s.InstallAsync(first, second);
+        await s.FailAsync(new Order.Upgrade(s.Version(change: static code => code with { IsBroken = true })), Errno.Invalid);
+        await s.FailAsync(new Order.Rollback(Module), Errno.Stale);
+        await s.SettleAsync(second);
+        await s.SucceedAsync(new Order.Rollback(Module) { From = second });
+        await s.SettleAsync(first);
     }
 
     private static async Task ReinstalledAsync(Script s)

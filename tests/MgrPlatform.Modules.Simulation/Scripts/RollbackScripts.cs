@@ -16,8 +16,8 @@ internal static class RollbackScripts
         ("a rollback during the start after an undo goes back once", static s => DuringUndoAsync(s, "notes 2 start", skip: 0)),
         ("a rollback that waits for an upgrade does nothing", static s => WaitsForUpgradeAsync(s, isReadFirst: true)),
         ("a rollback that arrives during the commit of an upgrade does nothing", static s => WaitsForUpgradeAsync(s, isReadFirst: false)),
-        ("a rollback after a finished undo goes back one more version", AfterUndoAsync),
-        ("a rollback after an undo whose command has returned goes back one more version", AfterLostCommandAsync),
+        ("a rollback after a finished undo keeps the restored version", AfterUndoAsync),
+        ("a rollback after an undo whose command has returned keeps the restored version", AfterLostCommandAsync),
         ("a rollback with --from acts only on that version", FromAsync),
         ("a rollback during a watch ends it", DuringWatchAsync),
         ("a rollback keeps an option that was changed after the upgrade", KeepsOptionAsync),
@@ -69,13 +69,13 @@ internal static class RollbackScripts
         await s.FailAsync(new Order.Upgrade(s.FailingMigration(storeVersion: 2)), Errno.Invalid);
         await s.SettleAsync(second);
         await s.SucceedAsync(new Order.Rollback(Module));
-        await s.SettleAsync(first);
+        await s.SettleAsync(second);
     }
 
     private static async Task AfterLostCommandAsync(Script s)
     {
-        var first = s.Version();
-        await s.InstallAsync(first, s.Version());
+        var (first, second) = (s.Version(), s.Version());
+        await s.InstallAsync(first, second);
         s.Hold(SetPackage, skip: 1).FailOnArrival();
         var start = s.Hold("notes 2 start");
         await s.FailAsync(new Order.Upgrade(s.Version(change: static code => code with { IsBroken = true })), Errno.InputOutput);
@@ -83,7 +83,7 @@ internal static class RollbackScripts
         var rollback = s.Send(new Order.Rollback(Module));
         await s.ReleaseLaterAsync(start);
         await s.ReplyAsync(rollback, errno: 0);
-        await s.SettleAsync(first);
+        await s.SettleAsync(second);
     }
 
     private static async Task FromAsync(Script s)

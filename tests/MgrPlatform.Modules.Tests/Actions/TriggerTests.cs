@@ -69,7 +69,7 @@ public sealed class TriggerTests
         {
             TestModuleHost.WriteFile(plugins, "flagger", file, code);
             TestModuleHost.WriteFile(plugins, "flagger", "plugin.json", $$"""
-                {"name": "flagger", "language": "{{language}}", "entry": "{{file}}",
+                {"name": "flagger", "held_changes": "succeed", "language": "{{language}}", "entry": "{{file}}",
                  "capabilities": {"commands": ["health mute"], "remote": ["*"], "documents": ["osd_map"]} }
                 """);
             backend.Enable("flagger");

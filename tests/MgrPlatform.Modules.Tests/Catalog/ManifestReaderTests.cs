@@ -15,6 +15,23 @@ public sealed class ManifestReaderTests
     public void A_UTF16_manifest_is_refused_with_the_remedy(string bytes) => Assert.Equal(
         "plugin.json is not UTF-8 text; save it as UTF-8", Assert.Single(ManifestReader.Read(Convert.FromHexString(bytes)).Problems));
 
+    [Theory]
+    [InlineData("", false, true, true)]
+    [InlineData("\"sandbox\": false", false, false, true)]
+    [InlineData("\"isolation\": \"shared\"", false, false, true)]
+    [InlineData("\"compatibility\": \"ceph-mgr\"", false, false, false)]
+    [InlineData("\"held_changes\": \"succeed\", \"capabilities\": {\"rados\": true}", false, true, false)]
+    [InlineData("", true, false, false)]
+    [InlineData("\"sandbox\": {}, \"held_changes\": \"fail\"", true, true, true)]
+    public void The_defaults_are_safe_except_in_the_format_of_packages(string fields, bool isPacked, bool isConfined, bool failsHeld)
+    {
+        var json = Encoding.UTF8.GetBytes($$"""{"name": "a", "language": "python", {{fields}} }""");
+
+        var manifest = ManifestReader.Read(json, isPacked).Manifest!;
+
+        Assert.Equal((isConfined, failsHeld), (manifest.Sandbox is not null, manifest.FailsHeldChanges));
+    }
+
     [Fact]
     public void A_full_manifest_is_read()
     {

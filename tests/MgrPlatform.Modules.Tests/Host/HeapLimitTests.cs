@@ -169,7 +169,8 @@ public sealed class HeapLimitTests
     private static void Install(string plugins, MemoryBackend backend, string fields, string options)
     {
         var manifest = $$"""
-            {"name": "m", "language": "javascript", "limits": {"memory_mib": 200}, "capabilities": {"documents": ["pg_dump"]}, {{fields}} }
+            {"name": "m", "language": "javascript", "sandbox": false, "limits": {"memory_mib": 200},
+             "capabilities": {"documents": ["pg_dump"]}, {{fields}} }
             """;
         TestModuleHost.WriteFile(plugins, "m", "plugin.json", manifest);
         TestModuleHost.WriteFile(plugins, "m", "index.js", Script.Replace("OPTIONS", options, StringComparison.Ordinal));

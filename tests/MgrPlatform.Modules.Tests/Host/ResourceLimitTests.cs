@@ -174,7 +174,7 @@ public sealed class ResourceLimitTests
                 TestModuleHost.WriteFile(
                     plugins, "greedy", "plugin.json",
                     $$$"""
-                    {"name": "greedy", "language": "python", "capabilities": {"documents": ["{{{document}}}"]},
+                    {"name": "greedy", "sandbox": false, "language": "python", "capabilities": {"documents": ["{{{document}}}"]},
                      "limits": {"memory_mib": 96, "processes": 4, "data_mib": 4}}
                     """);
                 backend.Enable("greedy");

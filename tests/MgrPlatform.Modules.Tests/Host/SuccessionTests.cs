@@ -185,7 +185,7 @@ public sealed class SuccessionTests
     {
         TestModuleHost.WriteFile(plugins, "notes", "module.py", code);
         TestModuleHost.WriteFile(plugins, "notes", "plugin.json", """
-            {"name": "notes", "language": "python", "standby": "warm",
+            {"name": "notes", "language": "python", "standby": "warm", "sandbox": false,
              "capabilities": {"store": ["*"], "commands": ["osd"], "remote": ["*"]} }
             """);
         backend.Enable("notes");

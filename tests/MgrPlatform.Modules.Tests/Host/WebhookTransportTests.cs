@@ -85,7 +85,7 @@ public sealed class WebhookTransportTests
             }
 
             var manifest = $$"""
-                {"name": "poster", "version": "1", "language": "javascript", "entry": "index.mjs", "engine": "{{engine}}"}
+                {"name": "poster", "sandbox": false, "language": "javascript", "entry": "index.mjs", "engine": "{{engine}}"}
                 """;
             TestModuleHost.WriteFile(plugins, "poster", "plugin.json", manifest);
             TestModuleHost.WriteFile(plugins, "poster", "index.mjs", Poster);

@@ -197,5 +197,5 @@ public sealed class BadPackageTests : IDisposable
 
     private Task<(PackageContents Contents, string Sha256)> AddAsync(byte[] package) =>
         new PackageCache(new ModuleHostOptions { StateDirectory = _folder, SdkDirectory = "" })
-            .AddAsync(file => file.WriteAsync(package).AsTask(), null, static _ => { }, CancellationToken.None);
+            .AddAsync(file => file.WriteAsync(package).AsTask(), null, static (_, _) => { }, CancellationToken.None);
 }

@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Tests.Packages;
 [Trait("tier", "slow")]
 public sealed class ConstructorConversionTests
 {
-    private const string Fields = """ "capabilities": {"store": ["*"]} """;
+    private const string Fields = """ "sandbox": false, "capabilities": {"store": ["*"]} """;
     private const string SavesLast = "def shutdown(self): self.set_store('hosts', 'first last')";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

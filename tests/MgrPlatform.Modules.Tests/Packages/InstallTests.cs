@@ -13,6 +13,18 @@ public sealed class InstallTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task An_installation_fails_if_the_module_does_and_the_package_stays()
+    {
+        await using var host = await PackageHost.StartAsync(arrivalTime: TimeSpan.FromSeconds(20));
+
+        var result = await host.SayAsync("module install", host.Package("1.0.0", more: "def serve(self): raise ValueError('no url')"));
+
+        Assert.False(result.IsSuccess, result.OutputText);
+        Assert.Matches("^hello 1.0.0 does not work, but it stays installed\n.*no url", result.Status);
+        Assert.Single(host.Pieces);
+    }
+
+    [Fact]
     public async Task Loading_decides_whether_a_package_needs_an_extension_for_another_Python()
     {
         await using var host = await PackageHost.StartAsync();
@@ -139,7 +151,7 @@ public sealed class InstallTests
         await using var host = await PackageHost.StartAsync(prepare: static plugins => TestPackage.WriteFolder(plugins, "0.9.0"));
         await host.RefusesAsync("module remove hello", null, "not a package");
 
-        Assert.EndsWith("starts it", await host.AskAsync("module install --no-enable", host.Package("1.0.0")), StringComparison.Ordinal);
+        Assert.Matches("starts it\n", await host.AskAsync("module install --no-enable", host.Package("1.0.0")));
         host.Test.Backend.Enable("hello");
         Assert.Equal("1.0.0", (await host.Test.UntilRunningAsync("hello")).Version);
         await host.AskAsync("module remove hello");

@@ -23,10 +23,15 @@ internal sealed class PackageHost : IAsyncDisposable
     /// <summary>The errno for a piece of that key and length; 0 takes it.</summary>
     public Func<string, int, int> Refuse { get; set; } = static (_, _) => 0;
 
+    /// <summary>Adds --grant to every installation and upgrade, because most test packages use files and so have no sandbox.</summary>
+    public bool Grants { get; set; } = true;
+
     public string Cache => Path.Combine(Test.Folder, "state", "packages");
 
     /// <param name="before">A manager whose cluster this one joins, on an empty folder.</param>
-    public static async Task<PackageHost> StartAsync(PackageHost? before = null, Action<string>? prepare = null, long? maxCopyBytes = null)
+    public static async Task<PackageHost> StartAsync(
+        PackageHost? before = null, Action<string>? prepare = null, long? maxCopyBytes = null, int? landlockAbi = null,
+        string? bundledIndex = null, TimeSpan arrivalTime = default)
     {
         var host = new PackageHost { Pieces = before?.Pieces ?? new() };
         host.Test = await TestModuleHost.StartAsync(
@@ -49,9 +54,13 @@ internal sealed class PackageHost : IAsyncDisposable
             options => options with
             {
                 SkipsMissing = true, IsMissed = static _ => true, MaxStoreCopyBytes = maxCopyBytes ?? options.MaxStoreCopyBytes,
+                HighestLandlockAbi = landlockAbi ?? options.HighestLandlockAbi,
             },
-            configure: static services => services.AddSingleton(
-                new PackageOptions { VersionMismatchGracePeriod = TimeSpan.Zero, UpgradeWatchSeconds = 0, ArrivalTime = TimeSpan.Zero }));
+            configure: services => services.AddSingleton(new PackageOptions
+            {
+                VersionMismatchGracePeriod = TimeSpan.Zero, UpgradeWatchSeconds = 0, ArrivalTime = arrivalTime,
+                BundledIndex = bundledIndex ?? new PackageOptions().BundledIndex,
+            }));
         await host.Test.Host.WhenSettledAsync(CancellationToken.None).WaitAsync(Eventually.Limit);
         return host;
     }
@@ -65,6 +74,11 @@ internal sealed class PackageHost : IAsyncDisposable
         if (binding.Command is not { } command)
         {
             return binding.Failure;
+        }
+
+        if (Grants && (string?)command["prefix"] is "module install" or "module upgrade")
+        {
+            command["grant"] = true;
         }
 
         var request = new CommandRequest(command, input, CommandCaller.Local)

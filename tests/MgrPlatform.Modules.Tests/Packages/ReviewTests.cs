@@ -16,6 +16,7 @@ public sealed class ReviewTests
 {
     private const string Narrow = """ "capabilities": {"documents": ["df"]}, "sandbox": {} """;
     private const string Wide = """ "capabilities": {"commands": ["osd set"]}, "sandbox": {"network": {"connect": [443]}} """;
+    private const string Unconfined = """ "sandbox": false """;
     private const string Widening = "Changes from 1.0.0:\n  + commands: osd set\n  + sandbox: connect to port 443\n  - documents: df";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -24,6 +25,7 @@ public sealed class ReviewTests
     public async Task A_sandboxed_module_gets_more_access_only_with_grant_also_in_a_rollback()
     {
         await using var host = await PackageHost.StartAsync();
+        host.Grants = false;
         await host.AskAsync("module install", host.Package("1.0.0", fields: Narrow));
         var wide = host.Package("2.0.0", fields: Wide);
 
@@ -32,7 +34,7 @@ public sealed class ReviewTests
             await host.AskAsync("module upgrade hello --dry-run", wide),
             StringComparison.Ordinal);
         await host.RefusesAsync("module upgrade hello", wide, $"repeat the command with --grant\n{Widening}");
-        await host.RefusesAsync("module upgrade hello", host.Package("3.0.0"), "+ no sandbox");
+        await host.RefusesAsync("module upgrade hello", host.Package("3.0.0", fields: Unconfined), "+ no sandbox");
         Assert.Equal(("1.0.0", 1), (await host.AskAsync("hello"), host.Pieces.Count));
 
         Assert.Equal($"hello 2.0.0 has replaced 1.0.0 and runs\n{Widening}", await host.AskAsync("module upgrade hello --grant", wide));
@@ -49,6 +51,54 @@ public sealed class ReviewTests
         Assert.StartsWith("mgr.x.rest may not use --no-data-copy", refused.Status, StringComparison.Ordinal);
         await host.AskAsync("module rollback hello --grant");
         Assert.Equal("1.0.0", await host.AskAsync("hello"));
+    }
+
+    [Theory]
+    [InlineData(Unconfined)]
+    [InlineData(""" "isolation": "shared" """)]
+    [InlineData(""" "compatibility": "ceph-mgr" """)]
+    public async Task New_unconfined_code_needs_grant_before_it_runs_but_accepted_code_does_not(string fields)
+    {
+        await using var host = await PackageHost.StartAsync();
+        host.Grants = false;
+        var trace = Path.Combine(host.Test.Folder, "has-run");
+        var first = host.Package("1.0.0", more: $"open('{trace}', 'w').close()", fields: fields);
+        var second = host.Package("2.0.0", fields: fields);
+
+        Assert.EndsWith("so the command needs --grant", await host.AskAsync("module install --dry-run", first), StringComparison.Ordinal);
+        await host.RefusesAsync("module install", first, "would run without a sandbox");
+        Assert.False(File.Exists(trace));
+        await host.AskAsync("module install --grant", first);
+        Assert.True(File.Exists(trace));
+        await host.AskAsync("module install", first);
+        await host.RefusesAsync("module upgrade hello", second, "would run without a sandbox");
+        await host.AskAsync("module upgrade hello --grant", second);
+        await host.AskAsync("module rollback hello");
+        Assert.Equal("1.0.0", await host.AskAsync("hello"));
+    }
+
+    [Fact]
+    public async Task Without_Landlock_the_operator_must_grant_a_sandboxed_package()
+    {
+        await using var host = await PackageHost.StartAsync(landlockAbi: 0);
+        host.Grants = false;
+        var package = host.Package("1.0.0", fields: Narrow);
+
+        await host.RefusesAsync("module install", package, "could read the manager's key in spite of its sandbox");
+        Assert.Contains("lacks Landlock", await host.AskAsync("module install --grant", package), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_package_whose_manifest_has_no_sandbox_stays_unconfined_on_every_manager()
+    {
+        await using var host = await PackageHost.StartAsync();
+        host.Grants = false;
+        await host.AskAsync("module install --grant", host.Package("1.0.0"));
+
+        await using var next = await PackageHost.StartAsync(host);
+
+        Assert.Equal("1.0.0", await next.AskAsync("hello"));
+        Assert.False((bool)JsonNode.Parse(await next.AskAsync("module info hello --format json"))!["sandbox"]!["confined"]!);
     }
 
     [Fact]
@@ -72,19 +122,20 @@ public sealed class ReviewTests
     {
         const string Reason = "this cluster requires a sandbox";
         await using var host = await PackageHost.StartAsync();
+        host.Grants = false;
         await host.AskAsync("module trust require-sandbox on");
         await host.RefusesAsync("module install", host.Package("1.0.0"), Reason);
         await host.AskAsync("module trust require-sandbox off");
-        await host.AskAsync("module install", host.Package("1.0.0"));
+        await host.AskAsync("module install --grant", host.Package("1.0.0"));
         Assert.Contains(
             "+ health",
-            await host.AskAsync("module upgrade hello", host.Package("2.0.0", fields: """ "capabilities": {"health": true} """)),
+            await host.AskAsync("module upgrade hello --grant", host.Package("2.0.0", fields: """ "capabilities": {"health": true} """)),
             StringComparison.Ordinal);
 
         Assert.EndsWith("without one: hello", await host.AskAsync("module trust require-sandbox on"), StringComparison.Ordinal);
 
         await host.RefusesAsync("module upgrade hello --grant", host.Package("3.0.0"), Reason);
-        await host.RefusesAsync("module rollback hello --grant", null, Reason);
+        await host.RefusesAsync("module rollback hello --grant --from 2.0.0", null, Reason);
         await host.RefusesAsync("module upgrade hello", host.Package("3.0.0", fields: Narrow), "--grant");
         await host.Test.Backend.SetOptionAsync("mgr/hello/sandbox", "off", Token);
         await host.RefusesAsync("module upgrade hello --dry-run", host.Package("3.0.0", fields: Narrow), "mgr/hello/sandbox is 'off'");
@@ -98,6 +149,7 @@ public sealed class ReviewTests
     public async Task A_dry_run_and_a_refusal_store_nothing_and_run_no_code()
     {
         await using var host = await PackageHost.StartAsync();
+        host.Grants = false;
         var trace = Path.Combine(host.Test.Folder, "loaded");
         var code = $"open('{trace}', 'w').close()";
         var path = TestPackage.Make(host.Test.Folder, "1.0.0", more: code, fields: """ "requires": {"mgrp": ">=0.3", "ceph": "16"} """);
@@ -118,8 +170,8 @@ public sealed class ReviewTests
 
             Dry run: hello 1.0.0 would be installed
             """,
-            await host.AskAsync("module install --dry-run", package));
-        Assert.False((bool)JsonNode.Parse(await host.AskAsync("module install --dry-run --format json", package))!["needs_grant"]!);
+            await host.AskAsync("module install --dry-run --grant", package));
+        Assert.True((bool)JsonNode.Parse(await host.AskAsync("module install --dry-run --format json", package))!["needs_grant"]!);
         await host.RefusesAsync("module install", host.Package("2.0.0", more: code, fields: """ "requires": {"ceph": ">=18"} """), ">=18");
 
         Assert.Equal((false, 0, 0), (File.Exists(trace), host.Pieces.Count, host.Test.Backend.Store.Count));

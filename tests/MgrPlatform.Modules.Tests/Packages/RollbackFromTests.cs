@@ -21,16 +21,17 @@ public sealed class RollbackFromTests
     }
 
     [Fact]
-    public async Task After_an_automatic_rollback_it_changes_nothing_but_a_plain_rollback_goes_further_back()
+    public async Task After_an_automatic_rollback_only_naming_the_restored_version_goes_further_back()
     {
         await using var host = await StartAsync();
         var failing = host.Package("3.0.0", more: "def serve(self): 1 / 0");
         await host.RefusesAsync("module upgrade hello --watch-seconds 600", failing, "2.0.0 was restored");
 
         Assert.Matches("already rolled back to 2.0.0; nothing was changed", await host.AskAsync("module rollback hello --from 3.0.0"));
+        Assert.Matches("nothing was changed; to go back to 1.0.0, run .* --from 2.0.0", await host.AskAsync("module rollback hello"));
 
         Assert.Equal("2.0.0", await host.AskAsync("hello"));
-        Assert.Matches("from 2.0.0 to 1.0.0", await host.AskAsync("module rollback hello"));
+        Assert.Matches("from 2.0.0 to 1.0.0", await host.AskAsync("module rollback hello --from 2.0.0"));
     }
 
     [Fact]

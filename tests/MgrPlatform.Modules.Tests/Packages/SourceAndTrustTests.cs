@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Tests.Catalog;
 using MgrPlatform.TestKit.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -32,7 +33,10 @@ public sealed class SourceAndTrustTests
         await host.RefusesAsync($"module index set {url}/none?token=secret", null, $"from {url}: the server returned HTTP status 404");
         await host.AskAsync($"module index set {url}/index.json");
         await host.RefusesAsync("module install hello@3", null, "has no 'hello@3'");
-        await host.AskAsync("module install hello@1.9.0");
+        await host.RefusesAsync("module install hello@1.9.0", null, "the index uses http");
+        await host.AskAsync($"module install hello@1.9.0 --sha256 {Checksum.OfFile(Path.Combine(host.Test.Folder, "hello-1.9.0.mgrp"))}");
+        await host.RefusesAsync("module upgrade hello", null, "the index uses http");
+        await host.AskAsync("module trust require off");
         Assert.Matches(@"hello +1\.10\.0 +1\.9\.0 +python +Greets", await host.AskAsync("module search GREET"));
         Assert.Equal("[]", await host.AskAsync("module search tape --format json"));
         await host.AskAsync("module upgrade hello");
@@ -70,7 +74,7 @@ public sealed class SourceAndTrustTests
         using var genuine = PackageReader.Open(Path.Combine(host.Test.Folder, "hello-2.0.0.mgrp"));
         var forged = BadPackageTests.Archive([], BadPackageTests.Entry("contents.sig", genuine.Signature.ToArray()));
         await host.RefusesAsync("module upgrade hello", forged, "changed after it was signed");
-        await host.RefusesAsync("module rollback hello", null, "its key is not trusted");
+        await host.RefusesAsync("module rollback hello --from 2.0.0", null, "its key is not trusted");
         Assert.Matches("ops +[0-9a-f]{32}", await host.AskAsync("module trust ls"));
         await host.AskAsync("module trust rm ops");
         await host.RefusesAsync("module upgrade hello", Signed("3.0.0", ours), "its key is not trusted");
@@ -81,6 +85,29 @@ public sealed class SourceAndTrustTests
             PackageWriter.Sign(path, key);
             return File.ReadAllBytes(path);
         }
+    }
+
+    [Fact]
+    public async Task Once_a_key_is_trusted_only_stored_and_bundled_packages_need_no_signature()
+    {
+        using var bundled = new PluginFolder();
+        var shipped = await File.ReadAllBytesAsync(TestPackage.Make(bundled.Path, "5.0.0"), Token);
+        await File.WriteAllBytesAsync(bundled.At("index.json"), PackageIndex.Of(bundled.Path).ToJson(), Token);
+        await using var host = await PackageHost.StartAsync(bundledIndex: bundled.At("index.json"));
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var second = host.Package("2.0.0");
+        await host.AskAsync("module install", host.Package("1.0.0"));
+        await host.AskAsync("module upgrade hello", second);
+        await host.AskAsync("module trust add ops", Encoding.UTF8.GetBytes(key.ExportSubjectPublicKeyInfoPem()));
+
+        await host.RefusesAsync("module upgrade hello", host.Package("3.0.0"), "the package has no signature");
+        await host.AskAsync("module upgrade hello", second);
+        await host.AskAsync("module rollback hello");
+        await host.AskAsync("module upgrade hello", shipped);
+        await host.AskAsync("module trust require on");
+        await host.RefusesAsync("module upgrade hello", shipped, "signed packages only");
+        await host.AskAsync("module trust require off");
+        await host.AskAsync("module upgrade hello", host.Package("6.0.0"));
     }
 
     [Fact]

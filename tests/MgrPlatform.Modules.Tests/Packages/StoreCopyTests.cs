@@ -39,8 +39,12 @@ public sealed class StoreCopyTests
         var second = Second(host, Moves + "\n    def serve(self): self.set_store('new', 'yes'); 1 / 0");
         await host.RefusesAsync("module upgrade hello --watch-seconds 600", second, "module rollback hello --restore-data");
         await host.RefusesAsync("module rollback hello", null, "--restore-data to restore its copy (version 1, 1 key(s)");
+        await host.RefusesAsync("module rollback hello", null, "which reverts 3 key(s)");
 
-        Assert.Matches("to 1.0.0 and runs", await host.AskAsync("module rollback hello --restore-data"));
+        var rollback = await host.SayAsync("module rollback hello --restore-data");
+
+        Assert.Matches("to 1.0.0 and runs", rollback.OutputText);
+        Assert.Contains("which reverts 3 key(s)", rollback.Status, StringComparison.Ordinal);
 
         Assert.Equal(("1.0.0", 1, Old), await StateAsync(host));
         var newer = await ExportAsync(host, " --copy 1");

@@ -34,7 +34,7 @@ public sealed class StoreVersionTests
         await host.RefusesAsync("module rollback hello", null, Conflict);
         await host.RefusesAsync("module upgrade hello", host.Package("1.0.0"), Conflict);
         await host.RefusesAsync("module upgrade hello --dry-run", host.Package("1.0.0"), Conflict);
-        Assert.Matches("to 1.0.0 and runs", await host.AskAsync("module rollback hello --force"));
+        Assert.Matches("to 1.0.0 and runs", await host.AskAsync("module rollback hello --force --from 2.0.0"));
         Assert.Equal(("1.0.0", 1, "1"), await StateAsync(host));
     }
 

@@ -105,7 +105,7 @@ public sealed class UpgradeWatchTests : IDisposable
     {
         await using var host = await PackageHost.StartAsync();
         await host.AskAsync("module install", host.Package("0.9.0"));
-        await host.AskAsync("module upgrade hello", host.Package("1.0.0", more: "def serve(self): raise ValueError('old')"));
+        await host.SayAsync("module upgrade hello", host.Package("1.0.0", more: "def serve(self): raise ValueError('old')"));
 
         var passed = host.AskAsync("module upgrade hello --watch-seconds 1", host.Package("2.0.0"));
 

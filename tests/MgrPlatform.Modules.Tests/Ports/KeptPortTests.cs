@@ -12,7 +12,7 @@ namespace MgrPlatform.Modules.Tests.Ports;
 [Trait("tier", "slow")]
 public sealed class KeptPortTests
 {
-    private const string Manifest = """{"name": "web", "language": "python", "keep_ports": true}""";
+    private const string Manifest = """{"name": "web", "sandbox": false, "language": "python", "keep_ports": true}""";
 
     private const string Code = """
         import os, socket, ssl, subprocess

@@ -68,7 +68,7 @@ public sealed class ServerRuntimeTests
         manifest["isolation"] = isolation;
         if (isolation != "child")
         {
-            manifest.Remove("sandbox");
+            manifest["sandbox"] = false;
         }
 
         TestModuleHost.WriteFile(plugins, name, "plugin.json", manifest.ToJsonString());

@@ -19,10 +19,13 @@ public sealed class SandboxPolicyTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData("", "", "", "unconfined: its manifest has no \"sandbox\"")]
-    [InlineData("", "sandbox", "on", "confined: ")]
+    [InlineData("", "", "", "confined: ")]
+    [InlineData("", "sandbox", "off", "unconfined: mgr/a/sandbox is 'off'")]
+    [InlineData("\"sandbox\": false", "", "", "unconfined: its manifest asks for no sandbox")]
+    [InlineData("\"sandbox\": false", "sandbox", "on", "confined: ")]
     [InlineData("", "sandbox", "\uFEFF{\r\n  \"programs\": true\r\n}\r\n", "confined: start programs")]
-    [InlineData("", "sandbox", "true", "unconfined: its manifest has no \"sandbox\"")]
+    [InlineData("\"sandbox\": false", "sandbox", "true", "confined: ")]
+    [InlineData("", "sandbox", "false", "confined: ")]
     [InlineData("", "sandbox", "{programs: true}", "refused: the option mgr/a/sandbox is invalid: it is not JSON")]
     [InlineData("", "sandbox", """{"network": {"connect": [70000]}}""", "refused: the option mgr/a/sandbox is invalid: sandbox.network")]
     [InlineData(Listens, "port", "81", "confined: listen on port 80, listen on port 81")]
@@ -34,7 +37,8 @@ public sealed class SandboxPolicyTests
     [InlineData(NeedsRados, "", "", "confined: ")]
     [InlineData(NeedsRados, "pools", "rbd", "unconfined: its option 'pools' is set")]
     [InlineData(NeedsRados, "sandbox", "on", "confined: ")]
-    [InlineData(""" "capabilities": {"rados": true}""", "sandbox", "on", "refused: mgr/a/sandbox cannot be enforced, because the cap")]
+    [InlineData(""" "capabilities": {"rados": true}""", "", "", "refused: it runs in a sandbox, and the capability")]
+    [InlineData(""" "capabilities": {"rados": true}""", "sandbox", "off", "unconfined: mgr/a/sandbox is 'off'")]
     [InlineData(""" "isolation": "shared" """, "sandbox", "{}", "refused: mgr/a/sandbox cannot be enforced, because \"isolation\"")]
     public void The_manifest_and_the_options_determine_the_sandbox_policy(string fields, string option, string value, string expected)
     {

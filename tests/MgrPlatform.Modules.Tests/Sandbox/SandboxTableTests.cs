@@ -53,7 +53,7 @@ public sealed partial class SandboxTableTests
         {
             if (column == Unconfined)
             {
-                manifest.Remove("sandbox");
+                manifest["sandbox"] = false;
             }
         });
         var expected = ReadColumn(column);

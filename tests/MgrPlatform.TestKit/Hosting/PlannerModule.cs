@@ -11,7 +11,8 @@ public static class PlannerModule
     public static readonly TimeSpan JobTimeout = TimeSpan.FromSeconds(4321);
 
     private const string Manifest = """
-        {"name": "planner", "language": "python", "capabilities": {"commands": ["osd set", "planner login"]}}
+        {"name": "planner", "language": "python", "sandbox": false, "held_changes": "succeed",
+         "capabilities": {"commands": ["osd set", "planner login"]}}
         """;
 
     private const string Source = """

@@ -8,7 +8,7 @@ public static class TestPackage
 {
     /// <param name="ballast">Bytes that do not compress.</param>
     /// <param name="more">Lines at the end of its class.</param>
-    /// <param name="fields">More fields of its manifest, as JSON without braces.</param>
+    /// <param name="fields">More fields of its manifest, as JSON without braces. Without a sandbox, the package is unconfined.</param>
     /// <param name="file">The name of the file with the ballast.</param>
     /// <returns>The package's path in <paramref name="folder"/>.</returns>
     public static string Make(string folder, string version, int ballast = 0, string more = "", string fields = "", string file = "ballast")

@@ -56,7 +56,7 @@ soon manager_runs "$second" mgrp
 
 step "a module"
 "$mgrp" module pack /assets/deployment/witness --out .
-says 'installed and runs' ceph module install -i witness-0.1.0.mgrp
+says 'installed and runs' ceph module install -i witness-0.1.0.mgrp --grant
 soon ceph witness pid
 
 step "go back to Ceph's image"

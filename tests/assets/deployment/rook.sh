@@ -130,7 +130,7 @@ for id in a b; do start_manager $id; done
 soon is_active a
 ceph osd pool create kept 1
 "$mgrp" module pack /assets/deployment/witness --out .
-says 'installed and runs' ceph module install -i witness-0.1.0.mgrp
+says 'installed and runs' ceph module install -i witness-0.1.0.mgrp --grant
 check_cluster
 
 step "the second start"

@@ -82,7 +82,7 @@ soon is_active x
 says '^ceph$' stat -c %U "/proc/$(pid_of ceph-mgr@x)"
 soon says mode ceph balancer status
 mgrp module pack /assets/deployment/witness --out .
-says 'installed and runs' ceph module install -i witness-0.1.0.mgrp
+says 'installed and runs' ceph module install -i witness-0.1.0.mgrp --grant
 survives_a_module ceph-mgr@x x
 
 step "mgrp-mgr@, with a ceph.conf that its user cannot read, as on Proxmox VE"

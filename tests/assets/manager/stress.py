@@ -21,7 +21,7 @@ GC_SETTINGS = {'DOTNET_GCgen0size': '40000', 'DOTNET_GCgen0MaxBudget': '40000'}
 
 # The three ways to start a process: forked, forked into a sandbox, and spawned by a confined thread.
 MANIFESTS = {
-    'plain': {},
+    'plain': {'sandbox': False},
     'forked': {'sandbox': {}},
     'spawned': {'sandbox': {}, 'interpreter': os.path.realpath(sys.executable)},
 }

@@ -58,7 +58,7 @@ done
 sed -i 's/"language"/"engine": "jint", &/' in_jint/plugin.json
 for language in javascript dotnet; do
   "$mgrp" module new "in_host_$language" --lang "$language" > /dev/null
-  sed -i 's/"sandbox": {}/"isolation": "host"/' "in_host_$language/plugin.json"
+  sed -i 's/"language"/"isolation": "host", &/' "in_host_$language/plugin.json"
 done
 modules=(in_*)
 for module in "${modules[@]}"; do
@@ -66,7 +66,7 @@ for module in "${modules[@]}"; do
   "$mgrp" module check "$module"
   "$mgrp" module pack "$module"
   says 'Hello, Ada' "$mgrp" run -c ceph.conf --module "$module-0.1.0.mgrp" "$module" Ada
-  ceph module install -i "$module-0.1.0.mgrp"
+  ceph module install -i "$module-0.1.0.mgrp" --grant
   soon says 'Hello, Ada' ceph "$module" Ada
 done
 says '"engine": *"jint"' ceph module info in_jint -f json

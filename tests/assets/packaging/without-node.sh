@@ -43,6 +43,6 @@ wait $client
 step "$(wc -l < answers) answers"
 
 step "shared"
-sed -i 's/"sandbox": {}/"isolation": "shared"/' plugins/hello/plugin.json
+sed -i 's/"language"/"isolation": "shared", &/' plugins/hello/plugin.json
 soon says 'hello +javascript \(shared\) +running' mgrp ceph module ls
 says '^v300, world' mgrp ceph hello

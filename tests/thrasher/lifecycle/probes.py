@@ -41,7 +41,7 @@ class Probe(Subject):
         hosts = self._hosts
         self._version.allowed = [next(self._new_versions)]
         package = self._package(self._version.allowed[0])
-        until_accepted(lambda: hosts.run("module install", package))
+        until_accepted(lambda: hosts.run("module install", package, grant=True))
         self.settings = [
             self._counter("store", lambda value: hosts.run(self.name, action="store", value=value)),
             self._counter("option", lambda value: hosts.set_option(self.name, "option", value)),
@@ -50,7 +50,7 @@ class Probe(Subject):
 
     def upgrade(self) -> None:
         version = next(self._new_versions)
-        self._change_version(version, "module upgrade", data=self._package(version), watch_seconds=0)
+        self._change_version(version, "module upgrade", data=self._package(version), watch_seconds=0, grant=True)
 
     def roll_back(self) -> None:
         previous = until_accepted(self._installed)["previous_version"]
@@ -64,7 +64,7 @@ class Probe(Subject):
         self._broken_versions.add(version)
         until_accepted(self._installed)
         try:
-            self._hosts.run("module upgrade", self._package(version), module=self.name, watch_seconds=60)
+            self._hosts.run("module upgrade", self._package(version), module=self.name, watch_seconds=60, grant=True)
         except Refused as refusal:
             if "failed after the upgrade" not in str(refusal):
                 raise

@@ -47,6 +47,9 @@ internal sealed class ModuleStore(IModuleBackend backend, string module)
     public static bool HaveSameValues(StoreExport one, StoreExport other) =>
         one.Values.Count == other.Values.Count && one.Values.Keys.All(key => IsSame(one, other, key));
 
+    public static int CountDifferences(StoreExport one, StoreExport other) =>
+        one.Values.Keys.Union(other.Values.Keys).Count(key => !IsSame(one, other, key));
+
     private static bool IsSame(StoreExport one, StoreExport other, string key) =>
         one.Values.TryGetValue(key, out var first) && other.Values.TryGetValue(key, out var second) && first.SequenceEqual(second);
 
