@@ -37,6 +37,15 @@ internal sealed record ClusterChoice(ConnectionArguments? Connection, ClusterDir
         directories.RemoveAll(directory => needsMonitors && directory.IsSidecar);
         var configured = FindConfigured(connection);
         var choice = Choose(directories.FirstOrDefault(), connection, configured is not null);
+        if (choice.Directory is null && configured is not null && !needsMonitors
+            && ModuleDevMarker.Find(Environment.CurrentDirectory) is { } marker)
+        {
+            throw new CommandLineException(
+                $"the cluster of 'mgrp module dev' in this directory has stopped; to use the cluster of {configured} instead, "
+                    + $"name it with -c, or delete {marker}",
+                ExitCode.Failure);
+        }
+
         choice.Announce(directories.FindAll(static directory => directory.IsUsed), configured, notes);
         return choice;
     }

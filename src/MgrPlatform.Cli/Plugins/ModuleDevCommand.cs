@@ -97,6 +97,7 @@ internal static class ModuleDevCommand
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             using var pointer = DirectoryPointers.ModuleDev.Raise(Environment.CurrentDirectory, cluster.Directory.FullPath);
+            ModuleDevMarker.Write(Environment.CurrentDirectory);
             ReportUrls(cluster, plugin, await DevRest.ReportAsync(cluster, terminal, cancellationToken), terminal);
             ReportForcedStart(cluster.Managers.Active?.Probe?.Host, plugin, terminal);
             PrintUsage(cluster.Managers.Active?.Commands, cluster.Directory.FullPath, DevPrompt.HelpFor(cluster), plugin, terminal);

@@ -48,6 +48,17 @@ public sealed class ClusterChoiceTests : IDisposable
     }
 
     [Fact]
+    public async Task The_commands_for_a_stopped_module_dev_do_not_reach_another_cluster()
+    {
+        ModuleDevMarker.Write(_folder.FullName);
+
+        Assert.Contains("in this directory has stopped", await RunAsync("ceph osd set noout"), StringComparison.Ordinal);
+        Assert.Matches("^.*found: named.conf", await RunAsync("ceph -c named.conf status"));
+        File.Delete(ModuleDevMarker.Find(_folder.FullName)!);
+        Assert.Matches("^.*found: other.conf", await RunAsync("ceph status"));
+    }
+
+    [Fact]
     public async Task A_stopped_sidecar_keeps_its_commands_but_not_those_that_need_monitors()
     {
         Directory.CreateDirectory(_dev.SidecarStore);
