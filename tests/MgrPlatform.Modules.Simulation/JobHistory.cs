@@ -42,9 +42,11 @@ internal sealed class JobHistory(World world)
 
     public bool HasChangedCluster(JobState state) => state.Count <= _realSteps.GetValueOrDefault(state.Serial);
 
-    public void ChangedCluster(JobState state, bool isCleanup)
+    /// <param name="isFenced">A replaced manager has sent the change, which a real one cannot.</param>
+    public void ChangedCluster(JobState state, bool isCleanup, bool isFenced)
     {
-        History.Require(!_startedObserved.Contains(state.Serial), "a job that started in observe mode changes the cluster", state);
+        var isAllowed = isFenced || !_startedObserved.Contains(state.Serial);
+        History.Require(isAllowed, "a job that started in observe mode changes the cluster", state);
         if (isCleanup)
         {
             _cleanedUp.Add(state.Serial);

@@ -346,7 +346,8 @@ internal sealed partial class Term(World world, Manager manager) : IModuleBacken
                 Clients.Remove(RunAfter('/', (string?)command["addr"]));
                 break;
             case "osd set" when command["step"] is { } step:
-                world.History.Jobs.ChangedCluster(JobState.Parse(JsonElement.Parse(step.ToJsonString())), (bool)command["cleanup"]!);
+                var state = JobState.Parse(JsonElement.Parse(step.ToJsonString()));
+                world.History.Jobs.ChangedCluster(state, (bool)command["cleanup"]!, isFenced: WasReplaced);
                 break;
             case CommandDescriptions.Prefix:
                 return CommandDescriptions.Reply(Host.Commands);
