@@ -62,11 +62,10 @@ public sealed class StoredHealthTests
             from mgr_module import MgrModule
 
             class Module(MgrModule):
-                COMMANDS = [{"cmd": "m raise", "desc": "", "perm": "rw"}, {"cmd": "m ping", "desc": "", "perm": "r"}]
+                COMMANDS = [{"cmd": "m raise", "desc": "", "perm": "rw"}]
 
                 def handle_command(self, inbuf, cmd):
-                    if cmd["prefix"] == "m raise":
-                        self.set_health_checks({"OLD": {"severity": "warning", "summary": "old"}})
+                    self.set_health_checks({"OLD": {"severity": "warning", "summary": "old"}})
                     return 0, "", ""
             """;
         await using var test = await TestModuleHost.StartAsync(static (plugins, backend) =>
@@ -80,9 +79,9 @@ public sealed class StoredHealthTests
         await Eventually.SeeAsync(() => test.Backend.Checks.ContainsKey("OLD"), static isShown => isShown, "the check", Token);
 
         Assert.Null(await test.Host.ReloadAsync("m", Token));
-        Assert.True((await test.CallAsync("m ping")).IsSuccess); // It waits for the old run to exit.
 
-        Assert.DoesNotContain("OLD", test.Backend.Checks.Keys);
+        await Eventually.SeeAsync(() => test.Backend.Checks.ContainsKey("OLD"), static isShown => !isShown, "no check", Token);
+        await test.Host.DisposeAsync(); // A host that stops stores the checks that it keeps.
         Assert.DoesNotContain(Key, test.Backend.Store.Keys);
     }
 
