@@ -80,7 +80,8 @@ public sealed class StoredHealthTests
 
         Assert.Null(await test.Host.ReloadAsync("m", Token));
 
-        await Eventually.SeeAsync(() => test.Backend.Checks.ContainsKey("OLD"), static isShown => !isShown, "no check", Token);
+        // The limit is shorter than the time for which another module's check would stay.
+        await test.Backend.UntilAsync(static backend => !backend.Checks.ContainsKey("OLD"), "there is no check", TimeSpan.FromSeconds(45));
         await test.Host.DisposeAsync(); // A host that stops stores the checks that it keeps.
         Assert.DoesNotContain(Key, test.Backend.Store.Keys);
     }
