@@ -208,6 +208,12 @@ export interface Store {
   set(key: string, value: string): Promise<void>;
   setJson(key: string, value: unknown): Promise<void>;
   delete(key: string): Promise<void>;
+  /**
+   * Calls `action` once as a transaction, and returns its result when its writes are durable. A module's transactions run one at a time,
+   * and cannot be nested. The store that `action` gets reads its own writes, and is valid until `action` ends. Those writes are stored
+   * together or not at all, and none is stored if `action` throws. A write to `mgr.store` is not one of them. Needs mgrp 0.11.0.
+   */
+  transaction<T>(action: (store: Omit<Store, 'transaction'>) => T | Promise<T>): Promise<T>;
 }
 
 export interface HealthCheck {

@@ -1,4 +1,4 @@
-"""What mgrp offers a module beyond the interface of ceph-mgr: schedules, jobs, metrics, HTTP routes, tables and document types.
+"""What mgrp offers a module beyond the interface of ceph-mgr: schedules, jobs, metrics, HTTP routes, transactions, tables and document types.
 
     from mgr_module import MgrModule
     from mgrp import Gauge, every
@@ -29,6 +29,7 @@ from mgrp_runtime.records import (FixReview, PlacementBucket, PlacementOsd, Prev
 from mgrp_runtime.routes import Request, Response, call_route, route
 from mgrp_runtime.schedules import ScheduleRun, cron, every, now
 from mgrp_runtime.tables import Column, Table, Tables
+from mgrp_runtime.transactions import Transaction, transaction
 
 __all__ = [
     "Argument", "Column", "Counter", "Gauge", "Histogram", "Request", "Response", "ScheduleRun", "Table", "Tables",
@@ -41,4 +42,5 @@ __all__ = [
     "PgStats", "pg_stats",
     "call_route", "cron", "every", "listen", "now", "parse_duration", "route", "send_line",
     "Job", "JobStep", "job", "list_jobs", "start_job",
+    "Transaction", "transaction",
 ]

@@ -52,7 +52,8 @@ public sealed class ManagerTests : IDisposable
         await CheckDeclarationsAsync(cluster);
         await CheckCallsAsync(cluster);
 
-        await cluster.CephAsync("conformance store key kept");
+        await cluster.CephAsync("conformance store k0 kept");
+        Assert.Equal("key; key", await AskAsync(cluster, "move k0 key"));
         await cluster.CephAsync("module reload conformance");
         Assert.Equal("kept", await AskAsync(cluster, "stored key"));
         Assert.DoesNotMatch("unknown member", await cluster.CephAsync("module logs conformance"));

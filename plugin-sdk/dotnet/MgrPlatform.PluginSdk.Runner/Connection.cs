@@ -51,8 +51,10 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
         {
             Send(Message.Request(id, method, parameters), method);
 
-            // The host applies the called module's own deadline to these, and Ceph's modules have none.
-            var limit = Debugger.IsAttached || method is "remote" or "call_route" ? Timeout.InfiniteTimeSpan : CallLimit;
+            // The host applies the called module's own deadline to the first two, and Ceph's modules have none. A transaction waits for
+            // the earlier ones, each of which has a timeout.
+            var isUnlimited = Debugger.IsAttached || method is "remote" or "call_route" or "begin_transaction";
+            var limit = isUnlimited ? Timeout.InfiniteTimeSpan : CallLimit;
             return await reply.Task.WaitAsync(limit, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
 using MgrPlatform.PluginSdk.Hosting.Json;
 
@@ -21,26 +19,22 @@ namespace MgrPlatform.PluginSdk;
 /// </summary>
 public sealed class ModuleStore
 {
-    private readonly IHostChannel _channel;
+    private readonly IStoreData _data;
     private readonly StoredJson _json;
-    private readonly Lock _gate = new();
-    private readonly List<Write> _writing = [];
-    private ImmutableSortedDictionary<string, string> _pairs;
 
-    internal ModuleStore(IHostChannel channel, IEnumerable<KeyValuePair<string, string>> pairs, StoredJson json)
+    internal ModuleStore(IStoreData data, StoredJson json)
     {
-        _channel = channel;
+        _data = data;
         _json = json;
-        _pairs = ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, pairs);
     }
 
     /// <summary>All pairs as they are now; the value does not change later.</summary>
-    public IReadOnlyDictionary<string, string> All => Volatile.Read(ref _pairs);
+    public IReadOnlyDictionary<string, string> All => _data.WithPrefix("");
 
     /// <summary>A key's value, or null when there is none.</summary>
     /// <param name="key">The key, without the module's name.</param>
     /// <returns>The value, or null.</returns>
-    public string? Get(string key) => Volatile.Read(ref _pairs).GetValueOrDefault(key);
+    public string? Get(string key) => _data.Get(key);
 
     /// <summary>Reads a value that <see cref="SetJsonAsync"/> stored.</summary>
     /// <typeparam name="T">A simple type, record or class, or an array, list, set or dictionary of these.</typeparam>
@@ -65,14 +59,12 @@ public sealed class ModuleStore
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>A task that completes when it is durable; a read sees it from then on.</returns>
     public Task SetJsonAsync(string key, object? value, CancellationToken cancellationToken) =>
-        WriteAsync(key, ResultText.Format(_json.Write(value), "json"), cancellationToken);
+        _data.WriteAsync(key, ResultText.Format(_json.Write(value), "json"), cancellationToken);
 
     /// <summary>All pairs whose keys begin with a prefix.</summary>
     /// <param name="prefix">The prefix.</param>
     /// <returns>The pairs, with their full keys.</returns>
-    public IReadOnlyDictionary<string, string> WithPrefix(string prefix) => Volatile.Read(ref _pairs)
-        .Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
-        .ToImmutableSortedDictionary(StringComparer.Ordinal);
+    public IReadOnlyDictionary<string, string> WithPrefix(string prefix) => _data.WithPrefix(prefix);
 
     /// <summary>Stores a pair.</summary>
     /// <param name="key">The key, without the module's name.</param>
@@ -82,67 +74,42 @@ public sealed class ModuleStore
     public Task SetAsync(string key, string value, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(value);
-        return WriteAsync(key, value, cancellationToken);
+        return _data.WriteAsync(key, value, cancellationToken);
     }
 
     /// <summary>Removes a key; it need not be there.</summary>
     /// <param name="key">The key, without the module's name.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>A task that completes when it is durable; a read sees it from then on.</returns>
-    public Task RemoveAsync(string key, CancellationToken cancellationToken) => WriteAsync(key, null, cancellationToken);
+    public Task RemoveAsync(string key, CancellationToken cancellationToken) => _data.WriteAsync(key, null, cancellationToken);
 
-    internal void Apply(IEnumerable<KeyValuePair<string, string>> set, IEnumerable<string> removed)
+    /// <summary>
+    /// Calls a function once as a transaction. A module's transactions run one at a time, and cannot be nested. Needs mgrp 0.11.0.
+    /// </summary>
+    /// <typeparam name="T">The type of the function's result.</typeparam>
+    /// <param name="work">Gets a store that reads its own writes, and that is valid until the function ends. Those writes are stored
+    /// together or not at all, and none is stored if the function throws. A write to <c>Host.Store</c> is not one of them.</param>
+    /// <param name="cancellationToken">Aborts the transaction. Once the commit has begun, it only ends the wait.</param>
+    /// <returns>The function's result, when its writes are durable.</returns>
+    public Task<T> TransactAsync<T>(Func<ModuleStore, Task<T>> work, CancellationToken cancellationToken)
     {
-        lock (_gate)
-        {
-            var changes = set.Select(static pair => (pair.Key, Value: (string?)pair.Value))
-                .Concat(removed.Select(static key => (Key: key, Value: (string?)null)));
-            foreach (var (key, value) in changes)
-            {
-                Keep(key, value);
-                _writing.FindAll(write => write.Key == key).ForEach(static write => write.IsOvertaken = true);
-            }
-        }
+        ArgumentNullException.ThrowIfNull(work);
+        return _data.TransactAsync(data => work(new ModuleStore(data, _json)), cancellationToken);
     }
 
-    private void Keep(string key, string? value) =>
-        Volatile.Write(ref _pairs, value is null ? _pairs.Remove(key) : _pairs.SetItem(key, value));
-
-    private async Task WriteAsync(string key, string? value, CancellationToken cancellationToken)
+    /// <summary>Calls a function without a result once as a transaction.</summary>
+    /// <param name="work">Gets the transaction's store.</param>
+    /// <param name="cancellationToken">Aborts the transaction. Once the commit has begun, it only ends the wait.</param>
+    /// <returns>A task that completes when the function's writes are durable.</returns>
+    public Task TransactAsync(Func<ModuleStore, Task> work, CancellationToken cancellationToken)
     {
-        var write = new Write(key);
-        lock (_gate)
-        {
-            _writing.Add(write);
-        }
-
-        try
-        {
-            await _channel.CallAsync("set_store", new JsonObject { ["key"] = key, ["value"] = value }, cancellationToken)
-                .ConfigureAwait(false);
-            lock (_gate)
+        ArgumentNullException.ThrowIfNull(work);
+        return TransactAsync<bool>(
+            async store =>
             {
-                // The host's echo may come after its answer, and a module must read what it has written. An echo that came
-                // before the answer is the truth, and may have brought a later value already.
-                if (!write.IsOvertaken)
-                {
-                    Keep(key, value);
-                }
-            }
-        }
-        finally
-        {
-            lock (_gate)
-            {
-                _writing.Remove(write);
-            }
-        }
-    }
-
-    private sealed class Write(string key)
-    {
-        public string Key { get; } = key;
-
-        public bool IsOvertaken { get; set; }
+                await work(store).ConfigureAwait(false);
+                return true;
+            },
+            cancellationToken);
     }
 }

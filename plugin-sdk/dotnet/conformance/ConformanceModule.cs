@@ -86,6 +86,29 @@ public sealed class ConformanceModule : MgrModule
         return Stored(key);
     }
 
+    [ModuleCommand("conformance move", Description = "Rename a key in a transaction, and list the keys inside it and after it")]
+    public async Task<string> MoveAsync(string source, string target, CancellationToken cancellationToken)
+    {
+        var inside = await Host.Store.TransactAsync(
+            async store =>
+            {
+                var value = store.Get(source);
+                if (target != source)
+                {
+                    await store.RemoveAsync(source, cancellationToken);
+                    await store.SetAsync(target, value ?? throw new KeyNotFoundException($"there is no key {source}"), cancellationToken);
+                }
+
+                return store.WithPrefix("k").Keys;
+            },
+            cancellationToken);
+        return $"{string.Join(',', inside)}; {string.Join(',', Host.Store.WithPrefix("k").Keys)}";
+    }
+
+    [ModuleCommand("conformance nest", Description = "Begin a transaction inside another")]
+    public Task NestAsync(CancellationToken cancellationToken) => Host.Store.TransactAsync(
+        _ => Host.Store.TransactAsync(inner => inner.SetAsync("key", "nested", cancellationToken), cancellationToken), cancellationToken);
+
     [ModuleCommand("conformance get", Permission = "r", Description = "Answer with a document")]
     public async Task<string> DocumentAsync(string name, CancellationToken cancellationToken) =>
         await Host.GetAsync(name, cancellationToken) is { } document ? document.Root.GetRawText() : "null";

@@ -143,6 +143,27 @@ export default defineModule({
         return mgr.store.get(key) ?? NONE;
       },
     },
+    'conformance move name=source,type=CephString name=target,type=CephString': {
+      desc: 'Rename a key in a transaction, and list the keys inside it and after it', perm: 'rw',
+      async handler({ source, target }, mgr) {
+        const inside = await mgr.store.transaction(async (store) => {
+          const value = store.get(source);
+          if (target !== source) {
+            await store.delete(source);
+            if (value === undefined) {
+              throw new Error(`there is no key ${source}`);
+            }
+            await store.set(target, value);
+          }
+          return store.keys('k');
+        });
+        return `${inside}; ${mgr.store.keys('k')}`;
+      },
+    },
+    'conformance nest': {
+      desc: 'Begin a transaction inside another', perm: 'rw',
+      handler: (_, mgr) => mgr.store.transaction(() => mgr.store.transaction((inner) => inner.set('key', 'nested'))),
+    },
     'conformance get name=name,type=CephString': {
       desc: 'Answer with a document', perm: 'r', handler: async ({ name }, mgr) => JSON.stringify(await mgr.get(name)),
     },

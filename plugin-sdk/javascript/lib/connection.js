@@ -8,8 +8,9 @@ const MAX_CALLS_WAITING = 65_536;
 const HEAD_BYTES = 128; // More than a message needs around its parameters or result.
 // Timers keep running while a debugger pauses the process.
 const CALL_TIMEOUT_MS = process.env.MGRP_DEBUG ? 2 ** 31 - 1 : 120_000;
-// The host applies the called module's own deadline to these, and Ceph's modules have none.
-const CALLS_WITHOUT_TIMEOUT = new Set(['remote', 'call_route']);
+// The host applies the called module's own deadline to the first two, and Ceph's modules have none.
+// A transaction waits for the earlier ones, each of which has a timeout.
+const CALLS_WITHOUT_TIMEOUT = new Set(['remote', 'call_route', 'begin_transaction']);
 
 /**
  * JSON-RPC 2.0 over a stream, one message a line. Calls go out with `call` and `notify`; what comes in goes to

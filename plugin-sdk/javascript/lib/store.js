@@ -1,10 +1,15 @@
 'use strict';
 
+const { SortedKeys } = require('./sorted-keys.js');
+
 /** The module's key/value store. Reads are local; a write is durable when its promise resolves. */
 class Store {
   #call;
   #values;
-  #writing = new Set();
+  #index; // Built by the first listing, so that a start does not pay for it.
+  #transactions;
+  #pending = new Set(); // The promises of writes and transactions.
+  #writing = new Map(); // By key: the number of its pending writes, and how often the host has pushed it meanwhile.
 
   constructor(values, call) {
     this.#values = new Map(Object.entries(values ?? {}));
@@ -26,7 +31,8 @@ class Store {
   }
 
   keys(prefix = '') {
-    return [...this.#values.keys()].filter((key) => key.startsWith(prefix)).sort();
+    this.#index ??= new SortedKeys(this.#values.keys());
+    return this.#index.withPrefix(String(prefix));
   }
 
   entries(prefix = '') {
@@ -41,19 +47,30 @@ class Store {
   }
 
   setJson(key, value) {
-    return this.#write(key, JSON.stringify(value));
+    return this.#write(key, JSON.stringify(value) ?? null);
   }
 
   delete(key) {
     return this.#write(key, null);
   }
 
-  /** Waits for the pending writes, and for those that their continuations begin. Rejects if one of them fails. */
+  async transaction(action) {
+    this.#transactions ??= new (require('./transactions.js').Transactions)(this, this.#call);
+    const done = this.#transactions.run(action);
+    this.#pending.add(done);
+    try {
+      return await done;
+    } finally {
+      this.#pending.delete(done);
+    }
+  }
+
+  /** Waits for the pending writes and transactions, and for those that their continuations begin. Rejects if one of them fails. */
   static async drain(store) {
     do {
-      await Promise.all([...store.#writing].map((write) => write.response));
+      await Promise.all(store.#pending);
       await new Promise(setImmediate);
-    } while (store.#writing.size > 0);
+    } while (store.#pending.size > 0);
   }
 
   /** Takes over what the host pushed. */
@@ -67,32 +84,42 @@ class Store {
   }
 
   async #write(key, value) {
-    const write = { key, overtaken: false };
-    this.#writing.add(write);
+    const response = this.#call('set_store', { key, value });
+    const writes = this.#writing.get(key) ?? { count: 0, pushes: 0 };
+    const { pushes } = writes;
+    writes.count++;
+    this.#writing.set(key, writes);
+    this.#pending.add(response);
     try {
-      write.response = this.#call('set_store', { key, value });
-      await write.response;
+      await response;
       // The host's echo is the truth, and may have brought a later value already; before it comes, the module must see its own.
-      if (!write.overtaken) {
+      if (writes.pushes === pushes) {
         this.#keep(key, value);
       }
     } finally {
-      this.#writing.delete(write);
+      this.#pending.delete(response);
+      if (--writes.count === 0) {
+        this.#writing.delete(key);
+      }
     }
   }
 
   #push(key, value) {
-    for (const write of this.#writing) {
-      write.overtaken ||= write.key === key;
+    const writes = this.#writing.get(key);
+    if (writes !== undefined) {
+      writes.pushes++;
     }
     this.#keep(key, value);
   }
 
   #keep(key, value) {
-    if (value === null) {
-      this.#values.delete(key);
-    } else {
+    if (value !== null) {
+      if (!this.#values.has(key)) {
+        this.#index?.add(key);
+      }
       this.#values.set(key, value);
+    } else if (this.#values.delete(key)) {
+      this.#index?.delete(key);
     }
   }
 }

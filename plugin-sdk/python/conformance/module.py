@@ -86,6 +86,26 @@ class Module(MgrModule):
         self.set_store(key, value)
         return self.stored(key)
 
+    @CLICommand("conformance move", perm="rw")
+    def move(self, source: str, target: str) -> HandleCommandResult:
+        """Rename a key in a transaction, and list the keys inside it and after it"""
+        def rename(store: mgrp.Transaction) -> List[str]:
+            value = store.get_store(source)
+            if target != source:
+                store.set_store(source, None)
+                if value is None:
+                    raise KeyError("there is no key " + source)
+                store.set_store(target, value)
+            return list(store.get_store_prefix("k"))
+
+        inside = mgrp.transaction(rename)
+        return HandleCommandResult(0, "%s; %s" % (",".join(inside), ",".join(self.get_store_prefix("k"))), "")
+
+    @CLICommand("conformance nest", perm="rw")
+    def nest(self) -> None:
+        """Begin a transaction inside another"""
+        mgrp.transaction(lambda outer: mgrp.transaction(lambda inner: inner.set_store("key", "nested")))
+
     @CLIReadCommand("conformance get")
     def document(self, name: str) -> HandleCommandResult:
         """Answer with a document"""

@@ -223,6 +223,15 @@ class Host:
             raise TypeError("store values must be strings: set_store(%r, …) was given %s" % (key, type(value).__name__))
         self.store.write(key, value, lambda accepted: self._write("set_store", {"key": key, "value": value}, accepted))
 
+    def begin_transaction(self) -> int:
+        return self._channel.request("begin_transaction", {})["transaction"]
+
+    def commit_transaction(self, number: int, writes: "Mapping[str, Optional[str]]") -> None:
+        self._channel.request("end_transaction", {"transaction": number, "writes": writes})
+
+    def abort_transaction(self, number: int) -> None:
+        self._channel.post("end_transaction", {"transaction": number}, lambda result, error: None)
+
     def _write(self, method: str, params: "Any", accepted: "Callable[[Any], None]") -> None:
         """A call whose success must be seen in the order of the connection: `accepted` runs as the answer is read."""
         ready = threading.Lock()

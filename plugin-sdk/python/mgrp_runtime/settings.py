@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import bisect
 import logging
 import threading
 
@@ -68,51 +69,79 @@ def _scaled(text: str, units: "Mapping[str, int]") -> "Any":
         return float(text) * (factor or 1)
 
 
+class _PendingWrites:
+    """The writes of one key that have no response yet, and how often the host has pushed that key meanwhile."""
+
+    count = 0
+    pushes = 0
+
+
 class LocalCopy:
     """Text by key. Own writes show as soon as the host has accepted them, and never hide a later change."""
 
     def __init__(self, values: "Mapping[str, str]"):
-        self._values: "Dict[str, str]" = dict(values)
+        self._values: "Dict[str, Any]" = dict(values)
         self._lock = threading.Lock()
-        self._writes: "List[List[Any]]" = []
+        self._sorted: "Optional[List[str]]" = None  # Built by the first listing, so that a start does not pay for it.
+        self._writing: "Dict[str, _PendingWrites]" = {}
 
     def get(self, key: str) -> "Optional[str]":
         return self._values.get(key)
 
     def prefix(self, prefix: str) -> "Dict[str, str]":
         with self._lock:
-            return {k: v for k, v in self._values.items() if k.startswith(prefix)}
+            if self._sorted is None:
+                self._sorted = sorted(self._values)
+            keys = self._sorted
+            first = end = bisect.bisect_left(keys, prefix)
+            while end < len(keys) and keys[end].startswith(prefix):
+                end += 1
+            return {key: self._values[key] for key in keys[first:end]}
 
     def changed(self, values: "Mapping[str, str]", removed: "Iterable[str]") -> None:
         """What the host says the values are now."""
+        changes = {**values, **dict.fromkeys(removed)}
         with self._lock:
-            self._values.update(values)
-            for key in removed:
-                self._values.pop(key, None)
-            for write in self._writes:
-                if write[0] in values or write[0] in removed:
-                    write[1] = True
+            self._keep(changes)
+            for key in changes:
+                if key in self._writing:
+                    self._writing[key].pushes += 1
 
     def write(self, key: str, value: "Optional[str]", call: "Callable[[Callable[[Any], None]], None]") -> None:
         """Send a write through `call`, which is given what to do at the moment the host accepts it."""
-        write = [key, False]
         with self._lock:
-            self._writes.append(write)
+            pending = self._writing.setdefault(key, _PendingWrites())
+            pending.count += 1
+            pushes = pending.pushes
+        is_waiting = True
+
+        def accepted(result: "Any") -> None:
+            with self._lock:
+                # What the host has pushed since is at least as new as this write. After a timeout, its pushes are no longer counted.
+                if is_waiting and pending.pushes == pushes:
+                    self._keep({key: (result or {}).get("value", value)})
+
         try:
-            call(lambda result: self._accepted(write, (result or {}).get("value", value)))
+            call(accepted)
         finally:
             with self._lock:
-                # By identity: another thread's write to the same key compares equal.
-                self._writes = [other for other in self._writes if other is not write]
+                is_waiting = False
+                pending.count -= 1
+                if pending.count == 0:
+                    del self._writing[key]
 
-    def _accepted(self, write: "List[Any]", stored: "Optional[str]") -> None:
-        with self._lock:
-            if write[1]:
-                return  # the host has told us of this key since: that is at least as new as our write
-            if stored is None:
-                self._values.pop(write[0], None)
-            else:
-                self._values[write[0]] = stored
+    def _keep(self, changes: "Dict[str, Optional[str]]") -> None:
+        """None removes a key. `get` takes no lock, so all values change in one `update`, which other threads cannot interrupt."""
+        if self._sorted is not None:
+            for key, value in changes.items():
+                if value is not None and key not in self._values:
+                    bisect.insort(self._sorted, key)
+                elif value is None and key in self._values:
+                    del self._sorted[bisect.bisect_left(self._sorted, key)]
+        self._values.update(changes)
+        for key, value in changes.items():
+            if value is None:
+                del self._values[key]
 
 
 class Options(LocalCopy):

@@ -26,8 +26,9 @@ _DESCRIPTOR_BYTES = 4
 # A debugger also pauses the thread that reads the responses.
 CALL_TIMEOUT = 30 * 86400.0 if "MGRP_DEBUG" in os.environ else 120.0
 
-# The host applies the called module's own deadline to these, and Ceph's modules have none.
-_CALLS_WITHOUT_TIMEOUT = ("remote", "call_route")
+# The host applies the called module's own deadline to the first two, and Ceph's modules have none.
+# A transaction waits for the earlier ones, each of which has a timeout.
+_CALLS_WITHOUT_TIMEOUT = ("remote", "call_route", "begin_transaction")
 _HEAD_BYTES = 128  # More than a message needs around its parameters or result.
 
 # For the action log. Each kind of request has its own threads; the module's own threads count as `serve`.

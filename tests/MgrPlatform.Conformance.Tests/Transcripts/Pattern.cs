@@ -54,6 +54,8 @@ internal sealed class Pattern(IReadOnlyDictionary<string, JsonNode?> environment
                 return (Text(actual) ?? actual?.ToJsonString()) == argument!.GetValue<string>()
                     ? null
                     : Differs(path, argument, actual);
+            case "$exactly":
+                return JsonNode.DeepEquals(argument, actual) ? null : Differs(path, argument, actual);
             case "$repeat":
                 return Compare(Placeholders.Repeat(argument!), actual, path);
             case "$json":

@@ -26,6 +26,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     private readonly List<(string Method, JsonElement Parameters)> _whileLoading = []; // Bounded by the host's start timeout.
     private readonly List<Task> _workRuns = []; // At most one for each schedule, and one step of a job.
     private ReplyLimit _replyLimit = new();
+    private StoreCopy? _store;
     private MetricBatch? _metrics;
     private ModuleServices? _services;
     private LoadedModule? _loaded;
@@ -135,7 +136,11 @@ public sealed class ModuleInstance : IAsyncDisposable
     {
         lock (_gate)
         {
-            if (_loaded is { } loaded)
+            if (method == "store" && _store is { } store)
+            {
+                store.Apply(Replies.Pairs(parameters, "set"), Replies.Texts(parameters, "removed"));
+            }
+            else if (_loaded is { } loaded)
             {
                 Apply(loaded, method, parameters);
             }
@@ -148,19 +153,15 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     private void Apply(LoadedModule loaded, string method, JsonElement parameters)
     {
-        var removed = Replies.Texts(parameters, "removed");
         switch (method)
         {
             case "options":
-                loaded.Host.Options.Apply(StoredOption.Read(parameters, "set"), removed);
+                loaded.Host.Options.Apply(StoredOption.Read(parameters, "set"), Replies.Texts(parameters, "removed"));
                 _log.Minimum = LogBatch.Level(loaded.Host.Options.Find("log_level"));
                 loaded.OptionsChanged(_stopping.Token);
                 break;
             case "clock":
                 (_time as HostClock)?.Set(parameters.GetProperty("now_ms").GetInt64());
-                break;
-            case "store":
-                loaded.Host.Store.Apply(Replies.Pairs(parameters, "set"), removed);
                 break;
             default:
                 break;
@@ -224,7 +225,7 @@ public sealed class ModuleInstance : IAsyncDisposable
             Replies.Text(parameters, "release") ?? "");
         var options = new ModuleOptions(_channel, identity.Module, identity.MgrId, StoredOption.Read(parameters, "options"));
         var json = StoredJson.Of(parameters);
-        var store = new ModuleStore(_channel, Replies.Pairs(parameters, "store"), json);
+        var store = new ModuleStore(OpenStore(parameters), json);
         var host = new ModuleHost(_channel, identity, options, store, json, _time) { ReplyLimit = _replyLimit.ForBody };
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
         var module = Construct(host);
@@ -239,6 +240,21 @@ public sealed class ModuleInstance : IAsyncDisposable
         }
 
         return declarations;
+    }
+
+    /// <summary>From now on, changes are applied at once, because a transaction in the constructor must see them too.</summary>
+    private StoreCopy OpenStore(JsonElement parameters)
+    {
+        var store = new StoreCopy(_channel, Replies.Pairs(parameters, "store"));
+        lock (_gate)
+        {
+            _store = store;
+            _whileLoading.FindAll(static change => change.Method == "store")
+                .ForEach(change => HandleNotification(change.Method, change.Parameters));
+            _whileLoading.RemoveAll(static change => change.Method == "store");
+        }
+
+        return store;
     }
 
     private MgrModule Construct(ModuleHost host)

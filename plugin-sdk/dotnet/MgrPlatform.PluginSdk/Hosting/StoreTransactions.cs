@@ -1,0 +1,85 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
+
+namespace MgrPlatform.PluginSdk.Hosting;
+
+/// <summary>Runs one module's functions as transactions. The host does the locking, the limits, the timeout and the commit.</summary>
+internal sealed class StoreTransactions(IHostChannel channel)
+{
+    private const int UnknownMethod = -38; // ENOSYS
+
+    // A task that the function starts inherits this and can outlive the function, so the value is reset when the function ends.
+    private readonly AsyncLocal<StrongBox<bool>?> _isInFunction = new();
+
+    public async Task<T> RunAsync<T>(IStoreData stored, Func<IStoreData, Task<T>> work, CancellationToken cancellationToken)
+    {
+        if (_isInFunction.Value is { Value: true })
+        {
+            throw TransactionBuffer.Nested();
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        var begin = BeginAsync();
+        try
+        {
+            var id = await begin.WaitAsync(cancellationToken).ConfigureAwait(false);
+            var (result, writes) = await CollectAsync(stored, work).ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
+            await EndAsync(new JsonObject { ["transaction"] = id, ["writes"] = writes }).WaitAsync(cancellationToken).ConfigureAwait(false);
+            return result;
+        }
+        catch
+        {
+            _ = AbortAsync(begin);
+            throw;
+        }
+    }
+
+    private async Task<(T Result, JsonObject Writes)> CollectAsync<T>(IStoreData stored, Func<IStoreData, Task<T>> work)
+    {
+        var buffer = new TransactionBuffer(stored);
+        var isInFunction = _isInFunction.Value = new StrongBox<bool>(true);
+        T result;
+        JsonObject writes;
+        try
+        {
+            result = await work(buffer).ConfigureAwait(false);
+        }
+        finally
+        {
+            isInFunction.Value = false;
+            writes = buffer.Close();
+        }
+
+        return (result, writes);
+    }
+
+    /// <summary>The call is never cancelled, because the transaction could not be aborted without the ID in its response.</summary>
+    private async Task<long> BeginAsync()
+    {
+        try
+        {
+            var begun = await channel.CallAsync("begin_transaction", [], CancellationToken.None).ConfigureAwait(false);
+            return Replies.Integer(begun, "transaction");
+        }
+        catch (ModuleCallException error) when (error.Errno == UnknownMethod)
+        {
+            throw new ModuleCallException(UnknownMethod, "transactions need mgrp 0.11.0 or later; upgrade this manager");
+        }
+    }
+
+    private async Task EndAsync(JsonObject parameters) =>
+        await channel.CallAsync("end_transaction", parameters, CancellationToken.None).ConfigureAwait(false);
+
+    private async Task AbortAsync(Task<long> begin)
+    {
+        try
+        {
+            await EndAsync(new JsonObject { ["transaction"] = await begin.ConfigureAwait(false) }).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is ModuleCallException or OperationCanceledException)
+        {
+            // It has not begun, or the host aborts it at its timeout. The caller has the error that matters.
+        }
+    }
+}
