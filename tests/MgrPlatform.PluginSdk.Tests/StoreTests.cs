@@ -180,7 +180,7 @@ public sealed class StoreTests : IHostChannel
         return call.Parameters.ToJsonString();
     }
 
-    public sealed class Constructing(ModuleHost host) : MgrModule
+    private sealed class Constructing(ModuleHost host) : MgrModule
     {
         public string Seen { get; } = host.Store
             .TransactAsync(static store => Task.FromResult($"{store.Get("a")} {store.Get("b")}"), CancellationToken.None).Result;
