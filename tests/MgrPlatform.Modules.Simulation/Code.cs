@@ -28,6 +28,9 @@ internal enum Traits
 
     /// <summary>Its commands and its daily schedule raise <see cref="World.Alarm"/>.</summary>
     RaisesAlarm = 16384,
+
+    /// <summary>Its commands and its migration step make the transactions of <see cref="SimulatedBank"/>.</summary>
+    Transfers = 32768,
 }
 
 /// <summary>How a version's migration step behaves.</summary>

@@ -4,7 +4,6 @@ using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Simulation.Model;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -94,7 +93,7 @@ internal sealed class Manager(World world, string name) : IRuntime
 
             // A quarter of the real number of idle turns, which are most of a seed's cost.
             AccountInterval = TimeSpan.FromSeconds(1),
-            MaxStoreCopyBytes = Data.MaxCopyBytes,
+            MaxStoreCopyBytes = world.MaxCopyBytes,
             StallClock = world.Time,
         };
         return new ServiceCollection().AddModuleHost()

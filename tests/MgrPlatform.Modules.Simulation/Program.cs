@@ -2,7 +2,7 @@ using MgrPlatform.Modules.Simulation;
 using MgrPlatform.Modules.Simulation.Scripts;
 
 const string Usage = """
-    usage: MgrPlatform.Modules.Simulation FIRST_SEED SEEDS [--data] [--trace]
+    usage: MgrPlatform.Modules.Simulation FIRST_SEED SEEDS [--data | --transfers] [--trace]
            MgrPlatform.Modules.Simulation --scripts [PART_OF_NAME] [--trace]
     """;
 
@@ -25,13 +25,18 @@ switch (args.Where(static argument => argument != "--trace").ToArray())
         Console.WriteLine($"{scripts.Count} scripts, of which {failed} failed");
         return failed == 0 && scripts.Count > 0 ? 0 : 1;
     case [var from, var number, .. var mode]
-        when mode is [] or ["--data"] && int.TryParse(from, out var first) && int.TryParse(number, out var count):
+        when mode is [] or ["--data" or "--transfers"] && int.TryParse(from, out var first) && int.TryParse(number, out var count):
         foreach (var seed in Enumerable.Range(first, count))
         {
             await RunAsync(
                 $"seed {seed}",
                 new World(seed, events, trace, isSidecar: seed % 4 == 0),
-                world => mode is [] ? new Scenario(world).RunAsync() : new DataScenario(world).RunAsync());
+                world => mode switch
+                {
+                    [] => new Scenario(world).RunAsync(),
+                    ["--data"] => new DataScenario(world).RunAsync(),
+                    _ => new TransferScenario(world).RunAsync(),
+                });
         }
 
         var unit = mode is [] ? Scenario.Transition : DataScenario.Episode;

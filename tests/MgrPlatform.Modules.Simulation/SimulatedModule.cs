@@ -29,6 +29,8 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
 
     private Code Code => run.Code;
 
+    private SimulatedBank? Bank => Code.Has(Traits.Transfers) ? field ??= new SimulatedBank(world, run, _store) : null;
+
     private int Layout => Code.Has(Traits.ConvertsWhileLoading) ? Code.Version : Code.StoreVersion;
 
     public void Notify(string method, JsonElement parameters)
@@ -41,6 +43,8 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             {
                 pairs.Remove(key.GetString()!);
             }
+
+            Bank?.Check();
         }
     }
 
@@ -64,6 +68,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             case "initialize":
                 Update(_store, parameters.GetProperty("store"));
                 Update(_options, parameters.GetProperty("options"));
+                Bank?.Check();
                 _optionAtLoad = _options.GetValueOrDefault(Code.OptionName);
                 _servesStandby = parameters.GetProperty("standby").GetBoolean();
                 var isAllowed = run.Term.ActiveSince is not null || Code.Standby == (_servesStandby ? "serve" : "warm");
@@ -118,6 +123,13 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                 await LoadAsync(constructs: !_servesStandby && !parameters.GetProperty("describe").GetBoolean());
                 run.IsLoading = false;
                 return Declare();
+            case "migrate_store" when Bank is not null:
+                world.History.Count("transfers of migrations");
+                await Bank.TransferAsync(isAcknowledged: false);
+                break;
+            case "command" when Bank is not null:
+                await Bank.TransferAllAsync();
+                return new { retval = 0, stdout = "", stderr = "" };
             case "migrate_store":
                 run.IsMigrating = true;
                 await MigrateAsync();
@@ -204,7 +216,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
         options = new[] { new { name = Code.OptionName, type = "int" } },
         exports_state = Code.Has(Traits.HandsOverState),
         imports_state = Code.Has(Traits.HandsOverState),
-        migrates_store = Code.Has(Traits.MigratesStore),
+        migrates_store = Code.Has(Traits.MigratesStore | Traits.Transfers),
     };
 
     private async Task LoadAsync(bool constructs)

@@ -151,7 +151,7 @@ internal sealed partial class Term(World world, Manager manager) : IModuleBacken
             RequestedWrites.RemoveAt(index);
             world.History.Acted(run);
         }
-        else
+        else if (module != SimulatedBank.Module)
         {
             var serving = world.Runners.Find(other => other.Term == this && other.Code.Name == module && other.HasStarted);
             world.History.Require(serving is null, "the host changes the data of a module that is serving", serving);

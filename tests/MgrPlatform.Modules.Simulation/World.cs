@@ -75,6 +75,13 @@ internal sealed class World
 
     public bool SchedulesFail { get; set; }
 
+    /// <summary>The keys of the receipts of all transfers that have returned.</summary>
+    public HashSet<string> Receipts { get; } = [];
+
+    public int LastReceipt { get; set; }
+
+    public int MaxCopyBytes { get; set; } = Data.MaxCopyBytes;
+
     public void StartManagers() => _managers = Task.WhenAll(Managers.Select(static manager => manager.RunAsync()));
 
     public void Restart(Manager manager) => _managers = Task.WhenAll(_managers, manager.RunAsync());

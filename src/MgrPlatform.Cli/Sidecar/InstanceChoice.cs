@@ -14,7 +14,7 @@ internal sealed class InstanceChoice(SingleModule copy, RunningModule[] running,
     /// <summary>These options apply only to the copy.</summary>
     private static readonly string[] CopyOptions = ["module", "option", "store", "record", "debug", "python", "node"];
     private static readonly string[] JobCalls = ["list_jobs", "start_job"];
-    private static readonly string[] StoreCalls = ["set_store", "set_module_option"];
+    private static readonly string[] StoreCalls = ["set_store", "begin_transaction", "set_module_option"];
 
     private readonly RunningModule[] _withState = [.. running.Where(static module => module.HasState != false)];
 

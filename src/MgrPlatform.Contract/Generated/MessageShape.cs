@@ -6,6 +6,7 @@ public sealed partial class MessageShape
 {
     private static readonly Dictionary<string, string[]> NamesByPath = new()
     {
+        ["begin_transaction.params"] = [],
         ["call_route.params"] = ["module", "method", "path", "query", "headers", "body_base64", "caller", "key_kind", "may_write"],
         ["cluster_log.params"] = ["channel", "level", "message"],
         ["command.result"] = ["table", "tables", "findings", "failure", "retval", "stdout", "stdout_base64", "stderr"],
@@ -21,6 +22,7 @@ public sealed partial class MessageShape
         ["command.result.tables"] = ["key", "title", "columns", "rows"],
         ["command.result.tables.columns"] = ["key", "title", "kind", "decimals", "total"],
         ["config_failed.params"] = ["message"],
+        ["end_transaction.params"] = ["transaction", "writes"],
         ["file_read.params"] = ["path"],
         ["get.params"] = ["name", "have", "changes"],
         ["get_assessment.params"] = ["change", "rebuilds", "osd_usage"],

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
@@ -11,12 +10,11 @@ using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
-using MgrPlatform.PluginSdk;
 using static MgrPlatform.Modules.Basics.CallParameters;
 
 namespace MgrPlatform.Modules.Calls;
 
-/// <summary>A run's calls for options and for its store.</summary>
+/// <summary>A run's calls for options.</summary>
 internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules, ModuleSecrets secrets) : IHostFeature
 {
     public void Register(FeatureRegistry registry)
@@ -24,7 +22,6 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         registry.Calls.Add("get_ceph_option", CallEffect.Read, Needs.Nothing, GetCephOption);
         registry.Calls.Add("get_module_option", CallEffect.Read, NeedsOptionsToRead, GetModuleOption);
         registry.Calls.AddPlanned("set_module_option", CallEffect.Change, NeedsOptionsToChange, PlanOptionChange);
-        registry.Calls.AddPlanned("set_store", CallEffect.OwnData, NeedsStoreKey, PlanStoreWrite);
     }
 
     private static MissingCapability? FindMissingOptions(Plugin plugin, JsonElement parameters, string verb)
@@ -40,30 +37,6 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
 
     private MissingCapability? NeedsOptionsToChange(Plugin plugin, JsonElement parameters) =>
         FindMissingOptions(plugin, parameters, "change") is { } missing ? missing with { Action = DescribeOptionChange(parameters) } : null;
-
-    private MissingCapability? NeedsStoreKey(Plugin plugin, JsonElement parameters)
-    {
-        var key = ReadKey(parameters);
-
-        // What is kept for one manager (set_localized_store) has its name before the key, and a manifest cannot know that.
-        var own = $"{env.Backend.Identity.ManagerId}/";
-        var named = key.StartsWith(own, StringComparison.Ordinal) ? key[own.Length..] : key;
-        if (plugin.Capabilities.AllowsStoreKey(named))
-        {
-            return null;
-        }
-
-        var what = $"write the key '{key}'";
-        var pattern = StorePrefixes.ExplainPatternFor(plugin.Capabilities, named);
-        return new(what, new CapabilityEntry("store", StorePrefixes.Suggest(named)))
-        {
-            Problem = pattern is null ? null : $"module '{plugin.Name}' may not {what}: in \"store\" of its plugin.json, {pattern}",
-        };
-    }
-
-    private static string ReadKey(JsonElement parameters) => Text(parameters, "key") is { Length: > 0 and <= 512 } key
-        ? key
-        : throw new ModuleCallException(-Errno.Invalid, "a key must have 1 to 512 characters");
 
     private Action<Utf8JsonWriter> GetModuleOption(ModuleCalls caller, JsonElement parameters)
     {
@@ -100,49 +73,6 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             }
         };
     }
-
-    private CallPlan PlanStoreWrite(ModuleCalls caller, JsonElement parameters, CancellationToken _)
-    {
-        var key = ReadKey(parameters);
-        var value = OptionalText(parameters, "value");
-        if (value?.Length > env.Options.Connection.MessageBytes / 4)
-        {
-            throw TooLarge(-Errno.TooLong, key, value);
-        }
-
-        // A default in the new format would look like converted data to the migration. The constructor runs again after that.
-        if (caller.Changes.Phase == RunPhase.Loading && StoreVersionRecord.FindMigration(env.Backend.Store, caller.Plugin) is not null)
-        {
-            throw new ModuleCallException(
-                -Errno.TryAgain,
-                $"'{key}' cannot be written before the stored data is migrated; write it in the migration step or in 'serve'");
-        }
-
-        async Task WriteAsync()
-        {
-            var stored = StoreKey.Of(caller.Agent.Name, key);
-            if (env.Backend.Store.GetValueOrDefault(stored) != value)
-            {
-                caller.Agent.Runs.Failures.Written.Add(caller.Plugin.Folder, key);
-            }
-
-            try
-            {
-                await env.Backend.SetStoreAsync(stored, value, CancellationToken.None);
-            }
-            catch (ModuleCallException error) when (error.Errno == -Errno.FileTooBig)
-            {
-                throw TooLarge(error.Errno, key, value!); // The monitors' message names no key, and advises changing their option.
-            }
-        }
-
-        return new CallPlan.OwnWrite(WriteAsync);
-    }
-
-    private static ModuleCallException TooLarge(int errno, string key, string value) => new(
-        errno,
-        $"the value of '{key}' is too long: it has {Encoding.UTF8.GetByteCount(value)} bytes, and the default limit is 64 KiB; "
-            + "split it over several keys");
 
     private CallPlan PlanOptionChange(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {

@@ -13,6 +13,8 @@ namespace MgrPlatform.Modules.Dispatch;
 internal sealed partial class EventForwarder(
     HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleSecrets secrets, HostSignals signals)
 {
+    private readonly StoreChanges _storeChanges = new();
+
     public void Forward(BackendEvent happened)
     {
         try
@@ -38,7 +40,7 @@ internal sealed partial class EventForwarder(
                 signals.KeepPolling();
                 break;
             case BackendEvent.StoreChanged store:
-                Push(PairChanges.Store, store.Keys, env.Backend.Store);
+                PushStore(store.Keys);
                 PushOptions([.. store.Keys.Select(ModuleSecrets.OptionKeyOf).OfType<string>()]);
                 features.StoreChanged?.Invoke(store.Keys);
                 signals.KeepPolling();
@@ -51,17 +53,23 @@ internal sealed partial class EventForwarder(
         }
     }
 
-    private void PushOptions(ImmutableArray<string> keys)
+    private void PushStore(ImmutableArray<string> keys)
     {
-        if (!keys.IsEmpty)
+        foreach (var (module, changes) in _storeChanges.Of(keys, env.Backend.Store))
         {
-            features.OptionsChanged?.Invoke();
-            Push(PairChanges.Options, keys, secrets.GetOptions());
+            modules.Find(module)?.Runs.Initializer.Push(PairChanges.Store, changes);
         }
     }
 
-    private void Push(string method, ImmutableArray<string> keys, KeySnapshot pairs)
+    private void PushOptions(ImmutableArray<string> keys)
     {
+        if (keys.IsEmpty)
+        {
+            return;
+        }
+
+        features.OptionsChanged?.Invoke();
+        var options = secrets.GetOptions();
         var parsed = keys.Select(static text => StoreKey.TryParse(text, out var key) ? key : (StoreKey?)null).OfType<StoreKey>();
         foreach (var module in parsed.GroupBy(static key => key.Owner))
         {
@@ -70,13 +78,13 @@ internal sealed partial class EventForwarder(
                 continue;
             }
 
-            if (method == PairChanges.Options && agent.State is ModuleState.Failed or ModuleState.Unsupported)
+            if (agent.State is ModuleState.Failed or ModuleState.Unsupported)
             {
                 agent.Post(new ModuleInput.Reload()); // The old value may have been the reason.
             }
 
-            var changes = module.Select(key => KeyValuePair.Create(key.Name, pairs.GetValueOrDefault(key.ToString())));
-            agent.Runs.Initializer.Push(method, changes);
+            var changes = module.Select(key => KeyValuePair.Create(key.Name, options.GetValueOrDefault(key.ToString())));
+            agent.Runs.Initializer.Push(PairChanges.Options, changes);
         }
     }
 

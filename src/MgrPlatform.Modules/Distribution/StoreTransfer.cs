@@ -38,6 +38,11 @@ internal sealed class StoreTransfer(
                 Errno.Invalid, $"the form of the stored values is unknown, because {damage}; {JsonFormRecord.Remedy}");
         }
 
+        if (StoreTransaction.FindProblem(env.Backend.Store, module) is { } unfinished)
+        {
+            throw new CommandException(Errno.Invalid, unfinished);
+        }
+
         await planner.RequireWholeDataAsync(module, cancellationToken);
         await changes.RecordJsonFormAsync(module, cancellationToken);
         var data = await copies.Store.ReadAsync(cancellationToken);

@@ -69,7 +69,9 @@ public static class HostServices
             s.Get<ModuleDirectory>(), s.Get<PendingChanges>(), s.Get<PurgedFolders>()))
         .AddFeature(static s => new PurgedFolders(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddScoped(static s => new PendingChanges(
-            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<HostSignals>()))
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<HostSignals>(), s.Get<StoreWriter>()))
+        .AddScoped(static s => new StoreWriter(s.Get<HostEnvironment>()))
+        .AddFeature(static s => new TransactionFollower(s.Get<HostEnvironment>(), s.Get<ModuleRegistry>(), s.Get<StoreWriter>()))
         .AddFeature(static s => new ChangeFollower(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<PendingChanges>()))
         .AddFeature(static s => new ModuleClients(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
@@ -99,6 +101,7 @@ public static class HostServices
         .AddFeature(static s => new PerfQueryCalls(s.Get<HostEnvironment>(), s.Get<RunReports>()))
         .AddFeature(static s => new PlacementCalls(s.Get<HostEnvironment>()))
         .AddFeature(static s => new SettingCalls(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>()))
+        .AddFeature(static s => new StoreCalls(s.Get<HostEnvironment>(), s.Get<StoreWriter>()))
         .AddFeature(static s => new ChangeCalls(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(),
             s.Get<CallerSessions>(), s.Get<ActionGate>(), s.Get<ActionTriggers>(), s.Get<ModuleRegistry>()))

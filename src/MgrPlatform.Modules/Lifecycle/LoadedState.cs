@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Lifecycle;
@@ -11,7 +12,7 @@ internal sealed class LoadedState(string module, IModuleBackend backend, Func<Ke
 {
     private readonly Lock _lock = new();
     private readonly string _prefix = StoreKey.PrefixOf(module);
-    private KeySnapshot _store = backend.Store;
+    private KeySnapshot _store = StoreTransaction.ApplyTo(backend.Store, module);
     private KeySnapshot _options = readOptions();
     private bool _comparesOptions = true;
 
@@ -22,7 +23,8 @@ internal sealed class LoadedState(string module, IModuleBackend backend, Func<Ke
     {
         lock (_lock)
         {
-            return HasChanged(ref _store, backend.Store) || (_comparesOptions && HasChanged(ref _options, readOptions()));
+            return HasChanged(ref _store, StoreTransaction.ApplyTo(backend.Store, module))
+                || (_comparesOptions && HasChanged(ref _options, readOptions()));
         }
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
@@ -66,7 +67,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
                 _runners.Add((runner, start.Plugin));
                 IEnumerable<KeyValuePair<string, string>> remaining = [];
                 var options = agent.OptionsFor(start.Plugin);
-                var store = agent.TrialStore ?? env.Backend.Store;
+                var store = agent.TrialStore ?? StoreTransaction.ApplyTo(env.Backend.Store, agent.Name);
                 call = runner.Begin(
                     "initialize", writer => remaining = shared.Launcher.WriteInitialize(writer, start, runner, purpose, options, store));
                 PairChanges.Send(runner, PairChanges.Store, remaining!);

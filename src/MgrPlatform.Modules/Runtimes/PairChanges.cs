@@ -10,8 +10,8 @@ internal static class PairChanges
     public const string Options = "options";
     public const string Store = "store";
 
-    // JSON can need six bytes for a character, and a message has 16 MiB.
-    private const int MaxBatchCharacters = 1024 * 1024;
+    // JSON can need six bytes for a character, and a message has 16 MiB. The largest transaction must fit into one batch.
+    private const int MaxBatchCharacters = 2 * 1024 * 1024;
 
     /// <summary>Uses as many messages as it needs. A run that misses a change would keep a stale value, so it is killed.</summary>
     /// <param name="changes">Names without the module's prefix. A null value is a removal.</param>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Integration.Tests.RandomInput;
@@ -43,10 +44,16 @@ internal sealed class RandomRunner(int seed, Action<string> trace) : IAsyncDispo
 
     /// <summary>The host must respond or close the connection.</summary>
     /// <returns>The response, or an empty text.</returns>
-    public Task<string> SendRequestAsync()
+    public async Task<string> SendRequestAsync()
     {
         var (method, parameters) = _requests.Pick(RunnerSamples.Requests);
-        return CallAsync(method, _requests.MutateJson(parameters));
+        var response = await CallAsync(method, _requests.MutateJson(parameters));
+        if (method == "begin_transaction" && response.Length > 0 && JsonNode.Parse(response)?["result"] is { } begun)
+        {
+            await CallAsync("end_transaction", begun.ToJsonString()); // The next one would wait for its timeout.
+        }
+
+        return response;
     }
 
     public void SendNotification()

@@ -76,6 +76,8 @@ internal static class RunnerSamples
         ("set_module_option", """{"module": "noise", "name": "period", "value": "5m", "localized": false}"""),
         ("set_module_option", """{"module": "noise", "name": "token", "value": "s3cr3t"}"""),
         ("set_store", """{"key": "k", "value": "text"}"""),
+        ("begin_transaction", "{}"),
+        ("end_transaction", """{"transaction": 1, "writes": {"k": "text", "other": null}}"""),
         ("set_health_checks", """{"checks": {"N": {"severity": "warning", "summary": "s", "count": 1, "detail": ["d"], "remedy": "r"}}}"""),
         ("progress_update", """{"id": "a", "message": "m", "fraction": 0.5, "add_to_ceph_s": true}"""),
         ("progress_complete", """{"id": "a"}"""),

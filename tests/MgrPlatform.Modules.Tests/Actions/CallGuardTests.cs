@@ -8,6 +8,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Tests.Lifecycle;
 using MgrPlatform.Modules.Tests.Services;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
@@ -58,6 +59,8 @@ public sealed class CallGuardTests : IAsyncLifetime
         ["perf_query_take"] = (CallEffect.Report, null, """{"id": 1}"""),
         ["perf_query_remove"] = (CallEffect.Report, null, """{"id": 1}"""),
         ["set_store"] = (CallEffect.OwnData, "\"store\": [\"k\"]", """{"key": "k", "value": "v"}"""),
+        ["begin_transaction"] = (CallEffect.OwnData, null, "{}"),
+        ["end_transaction"] = (CallEffect.OwnData, "\"store\": [\"k\"]", """{"transaction": ID, "writes": {"k": "v"}}"""),
         ["start_job"] = (CallEffect.OwnData, null, """{"name": "drain"}"""),
         ["set_module_option"] = (CallEffect.Change, "\"options\": [\"other\"]", """{"module": "other", "name": "color", "value": "red"}"""),
         ["send_command"] = (CallEffect.Change, "\"commands\": [\"osd set\"]", """{"cmd": {"prefix": "osd set", "key": "noout"}}"""),
@@ -172,6 +175,15 @@ public sealed class CallGuardTests : IAsyncLifetime
         await Assert.ThrowsAsync<InvalidOperationException>(() => _host.CallAsync(agent, "understated", "{}"));
     }
 
+    /// <summary>A switch to act mode waits for the step of an observed job.</summary>
+    private static void FinishJob(FakeRunner.Call call)
+    {
+        if (call.Method == "job")
+        {
+            call.Reply("""{"result": "done"}""");
+        }
+    }
+
     private static bool IsKeyLookup(JsonObject command) => $"{command["prefix"]}" == "auth get";
 
     /// <returns>The error, if any. The fake cluster lacks most data, so a call can pass its guards and still fail.</returns>
@@ -179,7 +191,17 @@ public sealed class CallGuardTests : IAsyncLifetime
     {
         try
         {
-            _ = await caller.CallAsync(method, JsonElement.Parse(Samples[method].Parameters), Token);
+            var parameters = Samples[method].Parameters;
+            if (method.EndsWith("_transaction", StringComparison.Ordinal))
+            {
+                // A transaction can end only after it has begun, and one that stayed open would block the next.
+                var begun = await caller.CallAsync("begin_transaction", JsonElement.Parse("{}"), Token);
+                var id = JsonNode.Parse(JsonBytes.Write(begun.WriteTo).Span)!["transaction"];
+                var sample = method == "end_transaction" ? parameters : """{"transaction": ID}""";
+                (method, parameters) = ("end_transaction", sample.Replace("ID", $"{id}", StringComparison.Ordinal));
+            }
+
+            _ = await caller.CallAsync(method, JsonElement.Parse(parameters), Token);
             return null;
         }
         catch (ModuleCallException error)
@@ -189,7 +211,7 @@ public sealed class CallGuardTests : IAsyncLifetime
     }
 
     private Task<ModuleAgent> StartCallerAsync(PluginCapabilities capabilities) =>
-        _host.RunAsync("caller", Declarations, static _ => { }, capabilities);
+        _host.RunAsync("caller", Declarations, FinishJob, capabilities);
 
     private List<string> ChangesOutside() =>
     [

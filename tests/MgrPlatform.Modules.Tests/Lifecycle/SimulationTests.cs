@@ -29,6 +29,20 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    public async Task No_reader_sees_half_of_a_transaction_in_200_episodes()
+    {
+        var output = await SimulateAsync("1", "20", "--transfers");
+
+        Assert.EndsWith("200 episodes in 20 seeds, of which 0 failed\n", output, StringComparison.Ordinal);
+        string[] cases =
+        [
+            "stops in a commit", "exports during a commit", "checked copies", "transfers in pieces", "transfers of migrations",
+            "transactions that timed out", "aborted transactions", "monitor outages", "unnoticed failovers",
+        ];
+        Assert.All(cases, reached => Assert.Contains(reached, output, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_life_cycle_keeps_its_promises_in_800_transitions()
     {
         var output = await SimulateAsync("3001", "8");
@@ -60,7 +74,10 @@ public sealed class SimulationTests
         var first = chosen is null ? Random.Shared.Next(1_000_000) : int.Parse(chosen, CultureInfo.InvariantCulture);
 
         // Each process has one thread.
-        var outputs = await Task.WhenAll(SimulateAsync($"{first}", "500"), SimulateAsync($"{first}", "1000", "--data"));
+        var outputs = await Task.WhenAll(
+            SimulateAsync($"{first}", "500"),
+            SimulateAsync($"{first}", "1000", "--data"),
+            SimulateAsync($"{first}", "1000", "--transfers"));
 
         Assert.All(outputs, static output => Assert.EndsWith("of which 0 failed\n", output, StringComparison.Ordinal));
     }

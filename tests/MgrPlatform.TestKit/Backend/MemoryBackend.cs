@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
@@ -49,6 +50,9 @@ public sealed class MemoryBackend : IModuleBackend
 
     /// <summary>Writes to the store fail, as they do while the monitors have no quorum.</summary>
     public bool IsStoreDown { get; set; }
+
+    /// <summary>As the monitors' option <c>mon_config_key_max_entry_size</c>.</summary>
+    public int MaxValueBytes { get; set; } = int.MaxValue;
 
     public Dictionary<DaemonKey, DaemonState> DaemonStates { get; } = [];
 
@@ -140,6 +144,11 @@ public sealed class MemoryBackend : IModuleBackend
         if (IsStoreDown)
         {
             return Task.FromException(new CommandException(Errno.TimedOut, "the monitors did not respond"));
+        }
+
+        if (Encoding.UTF8.GetByteCount(value ?? "") > MaxValueBytes)
+        {
+            return Task.FromException(new PluginSdk.ModuleCallException(-Errno.FileTooBig, "entry size limited"));
         }
 
         SetStore([key], value);

@@ -10,4 +10,5 @@ namespace MgrPlatform.Modules.Lifecycle.Data;
 [JsonSerializable(typeof(PendingChange))]
 [JsonSerializable(typeof(PurgeRecord))]
 [JsonSerializable(typeof(StoreCopyRecord))]
+[JsonSerializable(typeof(StoreTransaction))]
 internal sealed partial class DataJson : JsonSerializerContext;

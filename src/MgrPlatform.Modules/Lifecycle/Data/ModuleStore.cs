@@ -15,11 +15,16 @@ internal sealed class ModuleStore(IModuleBackend backend, string module)
     public async Task<StoreExport> ReadAsync(CancellationToken cancellationToken)
     {
         var store = backend.Store;
-        var texts = store.Below(StoreKey.PrefixOf(module)).ToDictionary(StringComparer.Ordinal);
+        var pending = StoreTransaction.FindWrites(store, module) ?? [];
+        var texts = StoreTransaction.ApplyTo(store, module).Below(StoreKey.PrefixOf(module)).ToDictionary(StringComparer.Ordinal);
         Dictionary<string, byte[]> binary = new(StringComparer.Ordinal);
-        foreach (var (key, _) in texts.Where(static pair => MayBeBinary(pair.Value)))
+        foreach (var (key, text) in texts.Where(pair => MayBeBinary(pair.Value) && !pending.ContainsKey(pair.Key)))
         {
-            binary[key] = (await FetchAsync(key, cancellationToken)).ToArray();
+            // Other bytes are those of a later write, which can be one part of a transaction.
+            if ((await FetchAsync(key, cancellationToken)).ToArray() is var bytes && Encoding.UTF8.GetString(bytes) == text)
+            {
+                binary[key] = bytes;
+            }
         }
 
         var values = new EncodedValues<string>(texts, (key, text) => binary.GetValueOrDefault(key) ?? Encoding.UTF8.GetBytes(text));

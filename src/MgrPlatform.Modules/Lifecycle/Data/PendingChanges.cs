@@ -9,7 +9,8 @@ using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 namespace MgrPlatform.Modules.Lifecycle.Data;
 
 /// <summary>Carries out each <see cref="PendingChange"/>. Thread-safe.</summary>
-internal sealed partial class PendingChanges(HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, HostSignals signals)
+internal sealed partial class PendingChanges(
+    HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, HostSignals signals, StoreWriter writer)
 {
     private const int RememberedImports = 8;
 
@@ -154,6 +155,7 @@ internal sealed partial class PendingChanges(HostEnvironment env, FeatureRegistr
         await copies.UpdateAsync(record, cancellationToken);
         version = version with { Format = StoreVersionRecord.ReplacingFormat };
         await StoreVersionRecord.Records.PutAsync(env.Backend, module, version, cancellationToken);
+        await writer.DiscardAsync(module).WaitAsync(cancellationToken);
         await copies.Store.ReplaceAsync(wanted, cancellationToken);
         if (change.Request is { } request)
         {
