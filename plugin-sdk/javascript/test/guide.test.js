@@ -35,6 +35,14 @@ test('The example of the PG statistics finds the large PG', async (t) => {
   assert.deepEqual(await host.remote('large'), [{ pgid: '1.1', num_bytes: 2 ** 40 }]);
 });
 
+test('The example of a transaction stores a ticket', async (t) => {
+  const source = `import { defineModule } from 'mgrp';
+    export default defineModule({ methods: { async add(args, mgr) { ${blockOf('cluster-data.md', 'ticket/')} return number; } } });`;
+  const host = await FakeHost.running(t, { 'index.mjs': source }, { initialize: { store: { last: '4' } } });
+  assert.equal(await host.remote('add'), 5);
+  assert.deepEqual(host.paramsOf('end_transaction')[0].writes, { last: '5', 'ticket/5': 'open' });
+});
+
 test('The examples of the topic pages work in one module', async (t) => {
   const blocks = (...pages) => pages.map((page) => blockOf(`${page}.md`, '')).join('');
   const source = `import { defineModule, RouteError, Table } from 'mgrp';

@@ -22,6 +22,14 @@ test('The response to migrate_store waits for a chain of writes that the step di
   assert.deepEqual(host.calls.filter((call) => call.method === 'set_store').map((call) => call.params.key), ['a', 'b', 'c']);
 });
 
+test('The response to migrate_store waits for a transaction that the step did not await', async (t) => {
+  const slow = "async (store) => { await mgr.servers(); await mgr.servers(); await store.set('a', '1'); }";
+  const host = await FakeHost.start(t, withStep(`mgr.store.transaction(${slow});`));
+  await host.initialize();
+  await host.request('migrate_store', { from_version: 1 });
+  assert.deepEqual(host.paramsOf('end_transaction').map((params) => params.writes), [{ a: '1' }]);
+});
+
 test('A failed write that the step did not await fails the migration', async (t) => {
   for (const [body, message] of [["mgr.store.set('a', '1');", /timed out/], ["mgr.store.set('a', 1);", /did not await/]]) {
     const host = await FakeHost.start(t, withStep(body), { answers: { set_store: refuse } });

@@ -109,6 +109,14 @@ class FakeCluster:
         _put(self.store, key, value)
         return {}
 
+    def _do_begin_transaction(self):
+        return {"transaction": 1}
+
+    def _do_end_transaction(self, transaction, writes=None):
+        for key, value in (writes or {}).items():
+            _put(self.store, key, value)
+        return {}
+
     def _do_set_health_checks(self, checks):
         self.health = checks
         return {}

@@ -83,6 +83,11 @@ class Guide(unittest.TestCase):
         module = self.load(in_command(example("cluster-data.md", "owned/noout") + 'return 0, str(osds), ""'))
         self.assertEqual("[1, 2]", module.command("run").stdout)
 
+    def test_transaction(self) -> None:
+        module = self.load("import mgrp\n" + in_command(example("cluster-data.md", "add_ticket") + 'return 0, str(number), ""'))
+        self.assertEqual("1", module.command("run").stdout)
+        self.assertEqual({"last": "1", "ticket/1": "open"}, self.cluster.store)
+
     def test_store_migration_can_be_repeated(self) -> None:
         module = self.load(in_class(example("cluster-data.md", "migrate_store"))).module
         module.set_store("hosts", "a,b")

@@ -32,3 +32,27 @@ class LocalCopyTest(unittest.TestCase):
         slow.join()
 
         self.assertEqual("newest", copy.get("key"))
+
+    def test_a_listing_follows_pushes_and_writes(self) -> None:
+        copy = LocalCopy(dict.fromkeys(["c", "b/2", "b/1", "a"], "old"))
+        self.assertEqual(["b/1", "b/2"], list(copy.prefix("b/")))
+        copy.changed(dict.fromkeys(["b/1", "b/0", "b/", "b", "b0"], "new"), ["b/2", "b/missing"])
+        copy.write("b/3", "own", lambda accepted: accepted({}))
+        copy.write("b/0", None, lambda accepted: accepted({}))
+
+        self.assertEqual([("b/", "new"), ("b/1", "new"), ("b/3", "own")], list(copy.prefix("b/").items()))
+        self.assertEqual({}, copy.prefix("d"))
+        self.assertEqual(7, len(copy.prefix("")))
+
+    def test_a_read_during_a_notification_sees_nothing_of_it(self) -> None:
+        copy = LocalCopy({"from": "5"})
+        seen = []
+
+        def removed() -> Any:
+            seen.append((copy.get("from"), copy.get("to")))
+            yield "from"
+
+        copy.changed({"to": "5"}, removed())
+
+        self.assertEqual([("5", None)], seen)
+        self.assertEqual({"to": "5"}, copy.prefix(""))

@@ -43,6 +43,9 @@ export default defineModule({
     signal.throwIfAborted();
     const health = await mgr.get<{ json: string }>('health');
     await mgr.store.set('last', health.json);
+    const count: number = await mgr.store.transaction(async (store) => store.keys().length);
+    // @ts-expect-error: transactions cannot be nested
+    await mgr.store.transaction((store) => store.transaction(() => count));
     // @ts-expect-error a value is a string
     await mgr.store.set('last', 5);
   },
