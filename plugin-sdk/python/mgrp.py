@@ -1,4 +1,4 @@
-"""What mgrp offers a module beyond the interface of ceph-mgr: schedules, jobs, metrics, HTTP routes, transactions, tables and document types.
+"""What mgrp offers a module beyond the interface of ceph-mgr: schedules, jobs, metrics, HTTP routes, transactions, tables and documents.
 
     from mgr_module import MgrModule
     from mgrp import Gauge, every

@@ -36,7 +36,7 @@ class Transaction:
         """All keys that have this prefix, with their values."""
         with self._lock:
             written = {key: value for key, value in self._open_writes().items() if key.startswith(key_prefix)}
-        found = {**self._stored.prefix(key_prefix), **written}
+        found: dict[str, str | None] = {**self._stored.prefix(key_prefix), **written}
         return {key: value for key, value in sorted(found.items()) if value is not None}
 
     def set_store(self, key: str, val: str | None) -> None:
