@@ -103,8 +103,9 @@ internal sealed class Monitors(World world)
                 return _chunks.TryGetValue(key, out var chunk)
                     ? new CommandResult(0, chunk, "")
                     : CommandResult.Failure(Errno.NotFound, "the key does not exist");
-            case "config-key ls":
-                return CommandResult.Success(JsonSerializer.Serialize(_chunks.Keys.Concat(Store.Keys)));
+            case "config-key dump":
+                var found = _chunks.Keys.Where(name => name.StartsWith(key, StringComparison.Ordinal));
+                return CommandResult.Success(JsonSerializer.Serialize(found.ToDictionary(static name => name, static _ => "binary")));
             default:
                 throw new NotSupportedException(prefix);
         }

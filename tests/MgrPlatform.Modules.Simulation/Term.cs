@@ -351,7 +351,7 @@ internal sealed partial class Term(World world, Manager manager) : IModuleBacken
                 break;
             case CommandDescriptions.Prefix:
                 return CommandDescriptions.Reply(Host.Commands);
-            case not ("config-key get" or "config-key ls" or "osd set") when WasReplaced:
+            case not ("config-key get" or "config-key dump" or "osd set") when WasReplaced:
                 return CommandResult.Failure(Errno.Stale, Replaced);
             case "mgr fail":
                 Yield();

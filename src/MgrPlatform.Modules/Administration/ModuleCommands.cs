@@ -202,7 +202,7 @@ internal sealed class ModuleCommands(
         ["rss_bytes"] = status.ResidentBytes,
         ["pss_bytes"] = status.ProportionalBytes,
         ["data_bytes"] = status.DataBytes,
-        ["store_keys"] = env.Backend.Store.Below(StoreKey.PrefixOf(status.Name)).Count(),
+        ["store_keys"] = env.Backend.Store.CountBelow(StoreKey.PrefixOf(status.Name)),
         ["calls"] = status.Calls,
         ["failures"] = status.Failures,
         ["timeouts"] = status.Timeouts,

@@ -79,7 +79,7 @@ internal sealed class ModulePurge(
         await planner.CommitDataAsync(module, change, cancellationToken);
         if (await pending.FinishAsync(module, static _ => true) is { } problem)
         {
-            throw new CommandException(Errno.InputOutput, $"the purge of '{module}' has begun, but {problem}; repeat the command");
+            throw new CommandException(pending.ErrnoOf(module), $"the purge of '{module}' has begun, but {problem}; repeat the command");
         }
 
         await (mayLeavePieces ? copies.PurgeAsync(cancellationToken) : Task.CompletedTask);

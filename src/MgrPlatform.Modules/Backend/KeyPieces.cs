@@ -16,7 +16,7 @@ internal sealed class KeyPieces(IModuleBackend backend, TimeProvider time, strin
     private const int AtOnce = 32; // mgrp's monitors commit them together.
 
     /// <summary>The store has no compare-and-swap: a younger upload may be in progress at a manager that has replaced this one.</summary>
-    private static readonly TimeSpan Abandoned = TimeSpan.FromHours(1);
+    public static readonly TimeSpan Abandoned = TimeSpan.FromHours(1);
 
     /// <summary>For writes that should share a commit.</summary>
     public static ParallelOptions Together(CancellationToken token) =>
@@ -96,11 +96,14 @@ internal sealed class KeyPieces(IModuleBackend backend, TimeProvider time, strin
         return true;
     }
 
-    /// <summary>The keys of all pieces, by upload.</summary>
-    public async Task<ILookup<string, string>> ListAsync(CancellationToken cancellationToken)
+    /// <summary>The keys of the pieces, by upload.</summary>
+    /// <param name="upload">Null lists all uploads.</param>
+    public async Task<ILookup<string, string>> ListAsync(string? upload, CancellationToken cancellationToken)
     {
-        var listed = await backend.AskMonitorsAsync(new JsonObject { ["prefix"] = "config-key ls" }, default, cancellationToken);
-        return JsonNode.Parse(listed.Span)!.AsArray().GetValues<string>()
+        // 'config-key ls' takes no prefix, so it would list every module's keys. A dump has only the length of a binary value.
+        var command = new JsonObject { ["prefix"] = "config-key dump", ["key"] = upload is null ? prefix : $"{prefix}{upload}/" };
+        var listed = await backend.AskMonitorsAsync(command, default, cancellationToken);
+        return JsonNode.Parse(listed.Span)!.AsObject().Select(static pair => pair.Key)
             .Where(key => key.StartsWith(prefix, StringComparison.Ordinal))
             .ToLookup(key => key[prefix.Length..].Split('/')[0]);
     }

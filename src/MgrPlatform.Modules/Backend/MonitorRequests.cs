@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Backend;
 
@@ -14,6 +15,12 @@ internal static class MonitorRequests
             ? result.Output
             : throw new CommandException(-result.Code, $"the monitors refused '{command["prefix"]}': {result.Status}");
     }
+
+    /// <summary>The errno for an operator whose command could not read or write a key. It is EIO unless the disk is full.</summary>
+    public static int ErrnoOf(Exception refusal) =>
+        refusal is CommandException { Errno: Errno.NoSpace } or ModuleCallException { Errno: -Errno.NoSpace }
+            ? Errno.NoSpace
+            : Errno.InputOutput;
 
     /// <summary>Sends <c>config-key get</c>, <c>set</c> or <c>rm</c>, which pass bytes unchanged.</summary>
     public static Task<ReadOnlyMemory<byte>> KeyAsync(

@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Settings;
@@ -92,7 +93,7 @@ internal sealed class CommandRouter(
         }
         catch (ModuleCallException error) when (!cancellationToken.IsCancellationRequested)
         {
-            return CommandResult.Failure(Errno.InputOutput, error.Message); // The monitors have refused a read or a write.
+            return CommandResult.Failure(MonitorRequests.ErrnoOf(error), error.Message); // The monitors have refused a read or a write.
         }
     }
 }

@@ -10,6 +10,7 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
     internal const string PiecePrefix = "mgrp/packages/";
 
     private readonly KeyPieces _pieces = new(backend, time, PiecePrefix);
+    private long _nextSearchTicks;
 
     /// <summary>Reads from the monitors, because the local copy may be one change behind right after a failover.</summary>
     public async Task<PackageRecords> ReadAsync(CancellationToken cancellationToken) =>
@@ -47,16 +48,28 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
     /// <param name="isOnlyChange">False when a change of another module may still be undone: its old pieces only look unused.</param>
     public async Task SweepAsync(IEnumerable<StoredPackage> packages, Func<bool> isOnlyChange, CancellationToken cancellationToken)
     {
-        var uploads = await _pieces.ListAsync(cancellationToken);
+        // The search for uploads that were cut off makes the monitors read the packages of all modules, so it is rare.
+        var now = time.GetUtcNow();
+        var searches = now.UtcTicks >= Volatile.Read(ref _nextSearchTicks);
+        List<IGrouping<string, string>> uploads = searches ? [.. await _pieces.ListAsync(null, cancellationToken)] : [];
         var records = await ReadAsync(cancellationToken);
         var used = records.Modules.SelectMany(module => records.Find(module)!.Packages).Select(static kept => kept.Upload).ToHashSet();
-        var removesAbandoned = isOnlyChange();
+        var given = packages.Select(static package => package.Upload).OfType<string>().Where(upload => !used.Contains(upload)).ToHashSet();
+        var removesAbandoned = searches && isOnlyChange();
+        foreach (var upload in searches ? [] : given)
+        {
+            uploads.AddRange(await _pieces.ListAsync(upload, cancellationToken));
+        }
+
         var garbage =
             from upload in uploads
-            where !used.Contains(upload.Key)
-            where packages.Any(given => given.Upload == upload.Key) || (removesAbandoned && _pieces.IsAbandoned(upload.Key))
+            where given.Contains(upload.Key) || (removesAbandoned && !used.Contains(upload.Key) && _pieces.IsAbandoned(upload.Key))
             from key in upload
             select key;
         await _pieces.RemoveAsync(garbage, cancellationToken);
+        if (removesAbandoned)
+        {
+            Volatile.Write(ref _nextSearchTicks, (now + KeyPieces.Abandoned).UtcTicks);
+        }
     }
 }

@@ -47,12 +47,12 @@ internal sealed class LoadedState(string module, IModuleBackend backend, Func<Ke
 
     private bool HasChanged(ref KeySnapshot loaded, KeySnapshot current)
     {
-        if (loaded != current && !loaded.Below(_prefix).SequenceEqual(current.Below(_prefix)))
+        if (!loaded.IsSameBelow(current, _prefix))
         {
             return true;
         }
 
-        loaded = current; // The next comparison is one of references.
+        loaded = current; // The old snapshot would keep replaced values in memory.
         return false;
     }
 }

@@ -92,7 +92,7 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
         /// <summary>A change of other keys does not outdate the view.</summary>
         public bool IsCurrent(KeySnapshot store)
         {
-            if (store != _store && !store.Below(Prefix).SequenceEqual(_store.Below(Prefix)))
+            if (!store.IsSameBelow(_store, Prefix))
             {
                 return false;
             }

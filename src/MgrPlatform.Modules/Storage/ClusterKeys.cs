@@ -26,7 +26,14 @@ public sealed class ClusterKeys(IKeySource source, Action<ImmutableArray<string>
     {
         lock (_lock)
         {
-            Apply(_current.Keys.Union(all.Keys).Select(key => KeyValuePair.Create(key, all.GetValueOrDefault(key))));
+            if (_current.IsEmpty)
+            {
+                Publish(all, [.. all.Keys]); // Adding the keys one by one would copy a path of the tree for each.
+            }
+            else
+            {
+                Apply(_current.Keys.Union(all.Keys).Select(key => KeyValuePair.Create(key, all.GetValueOrDefault(key))));
+            }
         }
     }
 
@@ -46,17 +53,7 @@ public sealed class ClusterKeys(IKeySource source, Action<ImmutableArray<string>
                 }
             }
 
-            if (changed.Count == 0)
-            {
-                return;
-            }
-
-            _current = next;
-            onChanged([.. changed]);
-            foreach (var key in changed)
-            {
-                _writes.GetValueOrDefault(key)?.First!.Value.KeyChanged?.TrySetResult();
-            }
+            Publish(next, [.. changed]);
         }
     }
 
@@ -81,6 +78,21 @@ public sealed class ClusterKeys(IKeySource source, Action<ImmutableArray<string>
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private void Publish(KeySnapshot next, ImmutableArray<string> changed)
+    {
+        if (changed.IsEmpty)
+        {
+            return;
+        }
+
+        _current = next;
+        onChanged(changed);
+        foreach (var key in changed)
+        {
+            _writes.GetValueOrDefault(key)?.First!.Value.KeyChanged?.TrySetResult();
+        }
+    }
 
     private async Task WaitForEchoAsync(Write write, string key, string? expected, CancellationToken cancellationToken)
     {

@@ -13,7 +13,10 @@ public sealed class KeySnapshot : IReadOnlyDictionary<string, string>
 
     private readonly ImmutableSortedSet<Pair> _pairs;
 
-    private KeySnapshot(ImmutableSortedSet<Pair> pairs) => _pairs = pairs;
+    // Each change gives the owner of its key, such as "mgr/rest/", a new stamp. The entry "" is the stamp of all that never changed.
+    private readonly ImmutableDictionary<string, object> _stamps;
+
+    private KeySnapshot(ImmutableSortedSet<Pair> pairs, ImmutableDictionary<string, object> stamps) => (_pairs, _stamps) = (pairs, stamps);
 
     public static KeySnapshot Empty { get; } = Of([]);
 
@@ -27,7 +30,8 @@ public sealed class KeySnapshot : IReadOnlyDictionary<string, string>
 
     public string this[string key] => TryGetValue(key, out var value) ? value : throw new KeyNotFoundException($"there is no key '{key}'");
 
-    public static KeySnapshot Of(IEnumerable<Pair> pairs) => new(pairs.ToImmutableSortedSet(ByKey));
+    public static KeySnapshot Of(IEnumerable<Pair> pairs) =>
+        new(pairs.ToImmutableSortedSet(ByKey), ImmutableDictionary<string, object>.Empty.Add("", new object()));
 
     public bool ContainsKey(string key) => TryGetValue(key, out _);
 
@@ -40,8 +44,7 @@ public sealed class KeySnapshot : IReadOnlyDictionary<string, string>
     /// <summary>The pairs whose keys begin with a prefix, without that prefix.</summary>
     public IEnumerable<Pair> Below(string prefix)
     {
-        var found = _pairs.IndexOf(new Pair(prefix, ""));
-        for (var index = found < 0 ? ~found : found; index < _pairs.Count; index++)
+        for (var index = IndexOf(prefix); index < _pairs.Count; index++)
         {
             var (key, value) = _pairs[index];
             if (!key.StartsWith(prefix, StringComparison.Ordinal))
@@ -53,14 +56,34 @@ public sealed class KeySnapshot : IReadOnlyDictionary<string, string>
         }
     }
 
+    /// <summary>The number of keys that begin with a prefix. It does not enumerate them.</summary>
+    public int CountBelow(string prefix) =>
+        (prefix.TrimEnd(char.MaxValue) is [.. var start, var last] ? IndexOf(start + (char)(last + 1)) : Count) - IndexOf(prefix);
+
+    /// <summary>
+    /// Whether both have the same pairs below a prefix. It compares none if only keys of other modules or records have changed in between.
+    /// </summary>
+    public bool IsSameBelow(KeySnapshot other, string prefix) =>
+        (OwnerOf(prefix) is { } owner && StampOf(owner) == other.StampOf(owner)) || Below(prefix).SequenceEqual(other.Below(prefix));
+
     /// <param name="value">Null removes the key.</param>
     public KeySnapshot With(string key, string? value)
     {
         var others = _pairs.Remove(new Pair(key, ""));
-        return new KeySnapshot(value is null ? others : others.Add(new Pair(key, value)));
+        var stamps = OwnerOf(key) is { } owner ? _stamps.SetItem(owner, new object()) : _stamps;
+        return new KeySnapshot(value is null ? others : others.Add(new Pair(key, value)), stamps);
     }
 
     public IEnumerator<Pair> GetEnumerator() => _pairs.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <summary>The key up to its second slash; null if it has none.</summary>
+    private static string? OwnerOf(string key) =>
+        key.IndexOf('/', key.IndexOf('/', StringComparison.Ordinal) + 1) is var end and >= 0 ? key[..(end + 1)] : null;
+
+    private object StampOf(string owner) => _stamps.GetValueOrDefault(owner) ?? _stamps[""];
+
+    /// <summary>The position of the first key that is not less than this one.</summary>
+    private int IndexOf(string key) => _pairs.IndexOf(new Pair(key, "")) is var found && found < 0 ? ~found : found;
 }

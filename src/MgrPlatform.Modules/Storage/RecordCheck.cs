@@ -24,7 +24,7 @@ internal sealed class RecordCheck(IEnumerable<RecordSet> sets)
     private SortedDictionary<string, string> Check(KeySnapshot keys)
     {
         SortedDictionary<string, string> problems = new(StringComparer.Ordinal);
-        foreach (var set in sets)
+        foreach (var set in sets.Where(set => _problems.Count > 0 || !keys.IsSameBelow(_checked, set.Prefix)))
         {
             foreach (var name in set.Names(keys))
             {

@@ -107,6 +107,20 @@ public sealed class InstallTests
     }
 
     [Fact]
+    public async Task After_the_first_change_a_command_lists_only_the_uploads_that_it_deletes()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0"));
+        Assert.Equal([PackageStore.PiecePrefix], host.Listings);
+        var upload = Assert.Single(host.Pieces.Keys)[..^1];
+
+        await host.AskAsync("module remove hello");
+
+        Assert.Equal([PackageStore.PiecePrefix, upload], host.Listings);
+        Assert.Empty(host.Pieces);
+    }
+
+    [Fact]
     public async Task Chunks_fit_the_monitor_limit_and_a_corrupt_one_is_reported_while_the_old_version_runs()
     {
         await using var host = await PackageHost.StartAsync();

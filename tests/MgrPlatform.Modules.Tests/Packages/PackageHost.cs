@@ -17,8 +17,8 @@ internal sealed class PackageHost : IAsyncDisposable
 
     public ConcurrentDictionary<string, byte[]> Pieces { get; private init; } = new();
 
-    /// <summary>How often the host has listed all keys of the cluster.</summary>
-    public int KeyListings { get; private set; }
+    /// <summary>The prefix of each listing of keys that the host has asked for.</summary>
+    public ConcurrentQueue<string> Listings { get; } = new();
 
     /// <summary>The errno for a piece of that key and length; 0 takes it.</summary>
     public Func<string, int, int> Refuse { get; set; } = static (_, _) => 0;
@@ -116,9 +116,10 @@ internal sealed class PackageHost : IAsyncDisposable
         var key = (string?)command["key"] ?? "";
         switch ((string)command["prefix"]!)
         {
-            case "config-key ls":
-                KeyListings++;
-                return CommandResult.Success(JsonSerializer.Serialize(Pieces.Keys.Concat(backend.Store.Keys)));
+            case "config-key dump":
+                Listings.Enqueue(key);
+                var found = Pieces.Keys.Where(name => name.StartsWith(key, StringComparison.Ordinal));
+                return CommandResult.Success(JsonSerializer.Serialize(found.ToDictionary(static name => name, static _ => "binary")));
             case "config-key get":
                 return Pieces.TryGetValue(key, out var piece) ? new(0, piece, "") : CommandResult.Failure(Errno.NotFound, "no such key");
             case "config-key set" when Refuse(key, input.Length) is not 0 and var errno:

@@ -217,6 +217,21 @@ public sealed class StoreCopyTests
         Assert.Equal(("1.0.0", 1, Old), await StateAsync(host));
     }
 
+    [Theory]
+    [InlineData("mgr/")]
+    [InlineData("mgr/hello/")]
+    public async Task A_purge_on_a_full_disk_fails_with_ENOSPC_and_can_be_repeated(string refused)
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.Test.Backend.SetStoreAsync("mgr/hello/city", "a", Token);
+        host.Test.Backend.FullPrefix = refused;
+        Assert.Equal(-Errno.NoSpace, (await host.SayAsync("module purge hello --yes-i-really-mean-it")).Code);
+
+        host.Test.Backend.FullPrefix = null;
+        await host.AskAsync("module purge hello --yes-i-really-mean-it");
+        Assert.Empty(host.Test.Backend.Store.Below("mgr/hello/"));
+    }
+
     [Fact]
     public async Task A_module_that_is_not_installed_takes_an_import_and_a_purge_deletes_its_copies()
     {
@@ -231,10 +246,10 @@ public sealed class StoreCopyTests
 
         Assert.Equal(Data("e").ToBytes(), (await host.SayAsync("module export hello")).Output.ToArray());
         await Eventually.SeeAsync(() => CopyPieces(host).Count(), static count => count == StoreCopyRecord.MaxCopies, "swept", Token);
-        var listings = host.KeyListings;
+        host.Listings.Clear();
         await host.AskAsync("module purge hello --yes-i-really-mean-it");
         Assert.Empty(CopyPieces(host));
-        Assert.Equal(listings + 1, host.KeyListings);
+        Assert.Equal([$"{StoreCopies.PiecePrefix}hello/"], host.Listings);
         Assert.Equal(
             ["mgr/.purges/hello"], host.Test.Backend.Store.Keys.Where(static key => key.Contains("hello", StringComparison.Ordinal)));
     }

@@ -48,6 +48,9 @@ public sealed class MemoryBackend : IModuleBackend
     /// <summary>The epoch of the manager map; null when another manager has become active.</summary>
     public uint? ActiveEpoch { get; set; } = 1;
 
+    /// <summary>Writes to the keys with this prefix fail, as they do on a sidecar's full disk.</summary>
+    public string? FullPrefix { get; set; }
+
     /// <summary>Writes to the store fail, as they do while the monitors have no quorum.</summary>
     public bool IsStoreDown { get; set; }
 
@@ -149,6 +152,11 @@ public sealed class MemoryBackend : IModuleBackend
         if (Encoding.UTF8.GetByteCount(value ?? "") > MaxValueBytes)
         {
             return Task.FromException(new PluginSdk.ModuleCallException(-Errno.FileTooBig, "entry size limited"));
+        }
+
+        if (FullPrefix is { } full && key.StartsWith(full, StringComparison.Ordinal))
+        {
+            return Task.FromException(new PluginSdk.ModuleCallException(-Errno.NoSpace, "no space left on device"));
         }
 
         SetStore([key], value);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Logs;
@@ -16,10 +17,14 @@ internal sealed partial class PendingChanges(
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, int> _errnos = new(StringComparer.Ordinal);
 
     /// <summary>Why the last attempt to make this change has failed; null if it has not.</summary>
     public string? FindProblem(string module, PendingChange change) =>
         LastAttempt(module) is { Problem.IsCompletedSuccessfully: true } done && done.Change == change.Id ? done.Problem.Result : null;
+
+    /// <summary>The errno that belongs to the problem of the module's last attempt.</summary>
+    public int ErrnoOf(string module) => _errnos.GetValueOrDefault(module, Errno.InputOutput);
 
     public bool IsBusy(string module) => LastAttempt(module) is { Problem.IsCompleted: false };
 
@@ -74,6 +79,7 @@ internal sealed partial class PendingChanges(
         var what = change.Data is null ? "its options could not be changed" : "its stored data could not be replaced";
         try
         {
+            _errnos.TryRemove(module, out _);
             await MakeAsync(module, change, signals.Stopping);
             return null;
         }
@@ -83,6 +89,7 @@ internal sealed partial class PendingChanges(
         }
         catch (Exception error) when (error is CommandException or ModuleCallException or InvalidDataException)
         {
+            _errnos[module] = MonitorRequests.ErrnoOf(error);
             NotMade(env.Logger, module, what, error.Message);
             return $"{what}: {error.Message}";
         }

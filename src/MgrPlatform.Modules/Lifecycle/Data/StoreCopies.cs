@@ -92,12 +92,12 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
         var given = dropped.Where(static copy => copy.Pieces > 0).Select(static copy => copy.Upload).ToHashSet();
         if (given.Count == 0)
         {
-            return; // Listing all keys of the cluster is not worth it.
+            return;
         }
 
         try
         {
-            var uploads = await _pieces.ListAsync(cancellationToken);
+            var uploads = await _pieces.ListAsync(null, cancellationToken);
             var awaited = PendingChange.Records.List(env.Backend.Store, $"{module}/").Select(static pair => pair.Record.Data);
             var used = Record.Copies.Concat(awaited).Select(static copy => copy?.Upload).ToHashSet();
             var garbage = uploads.Where(upload => !used.Contains(upload.Key))
@@ -110,9 +110,9 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
         }
     }
 
-    /// <summary>Deletes all pieces, also those that a record refers to. It lists all keys of the cluster.</summary>
-    public async Task PurgeAsync(CancellationToken cancellationToken) =>
-        await _pieces.RemoveAsync((await _pieces.ListAsync(cancellationToken)).SelectMany(static keys => keys), cancellationToken);
+    /// <summary>Deletes all pieces, also those that a record refers to.</summary>
+    public async Task PurgeAsync(CancellationToken cancellationToken) => await _pieces.RemoveAsync(
+        (await _pieces.ListAsync(null, cancellationToken)).SelectMany(static keys => keys), cancellationToken);
 
     private static string Checksum(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
