@@ -13,7 +13,7 @@ internal static class CommandLine
 {
     public static Task<int> RunAsync(string[] args)
     {
-        if (args is ["mon" or "dev" or ProgramName.Monitor, ..])
+        if (args is ["mon" or "dev" or "sidecar" or ProgramName.Monitor, ..])
         {
             PrivateLibrary.ArrangeForSqlite();
         }

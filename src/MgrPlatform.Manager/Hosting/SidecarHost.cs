@@ -22,6 +22,7 @@ public sealed class SidecarHost : IAsyncDisposable
     private readonly ServiceProvider _services;
     private readonly ManagerBackend _backend;
     private readonly IClusterSource _source;
+    private readonly LocalSettings _settings;
     private readonly SidecarCommands _commands;
     private readonly SidecarStatus _status;
 
@@ -30,7 +31,8 @@ public sealed class SidecarHost : IAsyncDisposable
         _services = services;
         _backend = services.Get<ManagerBackend>();
         _source = services.GetDeferred<IClusterSource>();
-        services.GetDeferred<LocalSettings>().Load(services.Get<SidecarOptions>()); // Before the module host reads the settings.
+        _settings = services.GetDeferred<LocalSettings>();
+        _settings.Load(services.Get<SidecarOptions>()); // Before the module host reads the settings.
         Modules = services.Get<ModuleHost>();
         _status = services.Get<SidecarStatus>();
         _commands = services.GetDeferred<SidecarCommands>();
@@ -114,14 +116,22 @@ public sealed class SidecarHost : IAsyncDisposable
         if (Modules.Running.IsFaulted)
         {
             // Whatever has stalled the host may block its stop too, and the process must exit.
-            await Task.WhenAny(Task.Run(() => _services.DisposeAsync().AsTask()), Task.Delay(FailedStopTimeout));
+            await Task.WhenAny(Task.Run(StopAsync), Task.Delay(FailedStopTimeout));
         }
         else
         {
-            await _services.DisposeAsync();
+            await StopAsync();
         }
 
         await _source.DisposeAsync();
+    }
+
+    private async Task StopAsync()
+    {
+        await using (_settings)
+        {
+            await _services.DisposeAsync(); // Modules write to the store while they stop.
+        }
     }
 
     private static async Task<SidecarHost> StartAsync(IServiceCollection services, CancellationToken cancellationToken)

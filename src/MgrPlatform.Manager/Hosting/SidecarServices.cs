@@ -38,8 +38,8 @@ internal static class SidecarServices
         .AddSingleton<IModuleBackend>(static s => s.Get<ManagerBackend>())
         .AddDeferred(s => createSource(s.Get<ManagerBackend>()))
         .AddDeferred(s => new LocalSettings(
-            new LocalStore(options.StoreDirectory, identity.Fsid), s.Get<ManagerBackend>(),
-            s.Get<ILoggerFactory>().CreateLogger<SidecarHost>()))
+            options.StoreDirectory is { } directory ? new StoreDirectory(directory, identity.Fsid).Open() : LocalStore.InMemory(),
+            s.Get<ManagerBackend>(), s.Get<ILoggerFactory>().CreateLogger<SidecarHost>()))
         .AddSingleton(s => new SidecarStatus(s.Get<ManagerBackend>(), s.GetDeferred<IClusterSource>(), view.State))
         .AddDeferred(static s => new SidecarCommands(
             s.GetDeferred<IClusterSource>(), s.GetDeferred<LocalSettings>(), s.Get<ModuleHost>(), s.Get<SidecarStatus>()))

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.Unicode;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Modules.Backend;
@@ -15,33 +16,43 @@ namespace MgrPlatform.Manager.Sidecar;
 /// <summary>
 /// Takes the monitors' place for keys, module options, enabled modules and the log. It has no connection to the cluster. Thread-safe.
 /// </summary>
-internal sealed partial class LocalSettings(LocalStore store, ManagerBackend backend, ILogger logger) : ICommandSender
+internal sealed partial class LocalSettings : ICommandSender, IAsyncDisposable
 {
     private const string Keys = "key/";
     private const string Options = "option/";
     private const string Enabled = "enabled/";
     private const string Starts = "starts";
 
-    private readonly TaskFactory _writer = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
+    private readonly LocalStore _store;
+    private readonly StoreQueue _queue;
+    private readonly ManagerBackend _backend;
+    private readonly ILogger _logger;
     private ImmutableArray<ModuleReport> _modules = [];
+
+    public LocalSettings(LocalStore store, ManagerBackend backend, ILogger logger)
+    {
+        (_store, _backend, _logger) = (store, backend, logger);
+        _queue = new StoreQueue(store, Publish);
+    }
 
     /// <summary>Counts the starts. It takes the place of the manager map's epoch in the records of schedules.</summary>
     public uint Term { get; private set; }
 
-    /// <summary>Gives the backend the stored values, and every change from now on.</summary>
+    /// <summary>Gives the backend the stored values, and every change from now on. It must precede all commands.</summary>
     public void Load(SidecarOptions options)
     {
-        backend.ModulesReported += modules => _modules = modules;
-        if (!uint.TryParse(store.Find(Starts), CultureInfo.InvariantCulture, out var starts))
+        _backend.ModulesReported += modules => _modules = modules;
+        List<StoreChange> changes = [];
+        if (!uint.TryParse(_store.Find(Starts), CultureInfo.InvariantCulture, out var starts))
         {
-            options.InitialModules.ForEach(module => store.Set(Enabled + module, []));
-            store.Set($"{Options}mgr/rest/find_port", Bytes("true")); // A manager or another sidecar may run on this host.
+            changes.AddRange(options.InitialModules.Select(static module => new StoreChange(Enabled + module, [])));
+            changes.Add(new($"{Options}mgr/rest/find_port", Bytes("true"))); // A manager or another sidecar may run on this host.
         }
 
         Term = starts + 1;
-        store.Set(Starts, Bytes(Term.ToString(CultureInfo.InvariantCulture)));
-        backend.Keys.Store.Replace(Snapshot(Keys, StoreKey.Root));
-        backend.Keys.Options.Replace(Snapshot(Options, ""));
+        _store.Write([.. changes, new(Starts, Bytes(Term.ToString(CultureInfo.InvariantCulture)))]);
+        _backend.Keys.Store.Replace(Snapshot(Keys, StoreKey.Root, Encoding.UTF8.GetString));
+        _backend.Keys.Options.Replace(Snapshot(Options, "", Encoding.UTF8.GetString));
         PublishEnabled();
     }
 
@@ -58,20 +69,22 @@ internal sealed partial class LocalSettings(LocalStore store, ManagerBackend bac
         _ => false,
     };
 
-    public void Log(ClusterLogEntry entry) => Logged(logger, entry.Channel, entry.Level, entry.Message);
+    public void Log(ClusterLogEntry entry) => Logged(_logger, entry.Channel, entry.Level, entry.Message);
 
     public async Task<CommandResult> SendAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         try
         {
-            return await _writer.StartNew(() => Execute(command, input), cancellationToken);
+            return await ExecuteAsync(command, input, cancellationToken);
         }
         catch (CommandException error)
         {
             return CommandResult.Failure(error.Errno, error.Message);
         }
     }
+
+    public ValueTask DisposeAsync() => _queue.DisposeAsync();
 
     [LoggerMessage(EventId = 3500, Level = LogLevel.Information, Message = "{Channel} [{Priority}] {Text}")]
     private static partial void Logged(ILogger logger, string channel, string priority, string text);
@@ -87,52 +100,80 @@ internal sealed partial class LocalSettings(LocalStore store, ManagerBackend bac
     private static CommandResult ToJson(KeySnapshot pairs, Func<string, JsonNode?> convert) =>
         CommandResult.Success(new JsonObject(pairs.Select(pair => KeyValuePair.Create(pair.Key, convert(pair.Value)))).ToJsonString());
 
-    private CommandResult Execute(JsonObject command, ReadOnlyMemory<byte> input)
+    // As in the monitors, so that a dump of a package's pieces has only their keys and lengths.
+    private static string Show(byte[] value) =>
+        Utf8.IsValid(value) ? Encoding.UTF8.GetString(value) : $"<<< binary blob of length {value.Length} >>>";
+
+    private Task<CommandResult> ExecuteAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         var key = Text(command, "key");
         return Text(command, "prefix") switch
         {
-            "config-key set" or "config-key put" => SetKey(key, Bytes(command["val"]?.ToString()) ?? input.ToArray()),
-            "config-key rm" or "config-key del" => SetKey(key, null),
-            "config-key get" or "config-key exists" when store.Find(Keys + key) is null =>
-                CommandResult.Failure(Errno.NotFound, $"key '{key}' does not exist"),
-            "config-key get" => new CommandResult(0, store.Find(Keys + key), ""),
-            "config-key exists" => CommandResult.Done,
-            "config-key dump" => ToJson(Snapshot(Keys, key), static value => value),
-            "config-key ls" or "config-key list" =>
-                CommandResult.Success(new JsonArray([.. store.Below(Keys).Select(static entry => (JsonNode)entry.Key)]).ToJsonString()),
-            "config set" => SetOption(OptionKey(command), Validate(command)),
-            "config rm" => SetOption(OptionKey(command), null),
-            "config get" when key.Length == 0 => ToJson(backend.Options, static value => new JsonObject { ["value"] = value }),
-            "config get" => GetOption(OptionKey(command)),
-            "mgr module enable" => Enable(Text(command, "module"), IsForced(command)),
-            "mgr module disable" => Disable(Text(command, "module")),
-            var prefix => CommandResult.Failure(Errno.NotSupported, $"a sidecar does not support '{prefix}'"),
+            "config-key set" or "config-key put" => WriteAsync(Keys + key, Bytes(command["val"]?.ToString()) ?? input.ToArray()),
+            "config-key rm" or "config-key del" => WriteAsync(Keys + key, null),
+            "config set" => WriteAsync(Options + OptionKey(command), Bytes(Validate(command))),
+            "config rm" => WriteAsync(Options + OptionKey(command), null),
+            _ => _queue.UseAsync(() => ExecuteAlone(command, key), cancellationToken),
         };
+
+        async Task<CommandResult> WriteAsync(string stored, byte[]? value)
+        {
+            await _queue.WriteAsync(new StoreChange(stored, value), cancellationToken);
+            return CommandResult.Done;
+        }
     }
+
+    private CommandResult ExecuteAlone(JsonObject command, string key) => Text(command, "prefix") switch
+    {
+        "config-key get" or "config-key exists" when _store.Find(Keys + key) is null =>
+            CommandResult.Failure(Errno.NotFound, $"key '{key}' does not exist"),
+        "config-key get" => new CommandResult(0, _store.Find(Keys + key), ""),
+        "config-key exists" => CommandResult.Done,
+        "config-key dump" => ToJson(Snapshot(Keys, key, Show), static value => value),
+        "config-key ls" or "config-key list" =>
+            CommandResult.Success(new JsonArray([.. _store.KeysBelow(Keys).Select(static name => (JsonNode)name)]).ToJsonString()),
+        "config get" when key.Length == 0 => ToJson(_backend.Options, static value => new JsonObject { ["value"] = value }),
+        "config get" => GetOption(OptionKey(command)),
+        "mgr module enable" => Enable(Text(command, "module"), IsForced(command)),
+        "mgr module disable" => Disable(Text(command, "module")),
+        var prefix => CommandResult.Failure(Errno.NotSupported, $"a sidecar does not support '{prefix}'"),
+    };
 
     private static StoreKey OptionKey(JsonObject command) =>
         Text(command, "who") is "mgr" or $"mgr.{SidecarOptions.ManagerId}" && StoreKey.TryParse(OptionName(command), out var key)
             ? key
             : throw new CommandException(Errno.Invalid, "a sidecar stores only module options: config set mgr mgr/MODULE/OPTION VALUE");
 
-    private KeySnapshot Snapshot(string section, string prefix) => KeySnapshot.Of(
-        store.Below(section + prefix).Select(entry => KeyValuePair.Create(prefix + entry.Key, Encoding.UTF8.GetString(entry.Value))));
+    private KeySnapshot Snapshot(string section, string prefix, Func<byte[], string> decode) =>
+        KeySnapshot.Of(_store.Below(section + prefix, (key, value) => KeyValuePair.Create(key[section.Length..], decode(value))));
 
     private ModuleReport? Find(string module) => _modules.FirstOrDefault(known => known.Name == module);
 
     private ModuleReport Require(string module) =>
         Find(module) ?? throw new CommandException(Errno.Invalid, $"the sidecar has no module '{module}'; see 'module ls'");
 
-    private CommandResult SetKey(string key, byte[]? value)
+    /// <summary>Gives the backend the changes of a commit in their order, with one event for each run of keys or of options.</summary>
+    private void Publish(IReadOnlyList<StoreChange> changes)
     {
-        store.Set(Keys + key, value);
-        if (key.StartsWith(StoreKey.Root, StringComparison.Ordinal))
+        List<KeyValuePair<string, string?>> run = [];
+        var target = _backend.Keys.Store;
+        foreach (var (key, value) in changes)
         {
-            backend.Keys.Store.Apply([new(key, value is null ? null : Encoding.UTF8.GetString(value))]);
+            var isOption = key.StartsWith(Options, StringComparison.Ordinal);
+            var (section, keys) = isOption ? (Options, _backend.Keys.Options) : (Keys, _backend.Keys.Store);
+            if (keys != target)
+            {
+                target.Apply(run);
+                (run, target) = ([], keys);
+            }
+
+            if (isOption || key.StartsWith(Keys + StoreKey.Root, StringComparison.Ordinal))
+            {
+                run.Add(new(key[section.Length..], value is null ? null : Encoding.UTF8.GetString(value)));
+            }
         }
 
-        return CommandResult.Done;
+        target.Apply(run);
     }
 
     private string Validate(JsonObject command)
@@ -150,16 +191,9 @@ internal sealed partial class LocalSettings(LocalStore store, ManagerBackend bac
     private CommandResult GetOption(StoreKey key)
     {
         var declared = Require(key.Owner).Options.FirstOrDefault(option => option.Name == key.Name);
-        return backend.Options.TryGetValue(key.ToString(), out var value) || declared is not null
+        return _backend.Options.TryGetValue(key.ToString(), out var value) || declared is not null
             ? CommandResult.Success($"{value ?? declared?.Default?.ToString()}\n")
             : CommandResult.Failure(Errno.NotFound, $"module {key.Owner} has no option '{key.Name}'");
-    }
-
-    private CommandResult SetOption(StoreKey key, string? value)
-    {
-        store.Set(Options + key, Bytes(value));
-        backend.Keys.Options.Apply([new(key.ToString(), value)]);
-        return CommandResult.Done;
     }
 
     private CommandResult Enable(string module, bool isForced)
@@ -169,24 +203,24 @@ internal sealed partial class LocalSettings(LocalStore store, ManagerBackend bac
             return CommandResult.Failure(Errno.NotFound, $"module '{module}' cannot run: {report.Reason}; --force enables it anyway");
         }
 
-        store.Set(Enabled + module, []);
+        _store.Write(new StoreChange(Enabled + module, []));
         return PublishEnabled();
     }
 
     private CommandResult Disable(string module)
     {
-        if (store.Find(Enabled + module) is null)
+        if (_store.Find(Enabled + module) is null)
         {
             return CommandResult.FromStatus($"module '{Require(module).Name}' is already disabled");
         }
 
-        store.Set(Enabled + module, null);
+        _store.Write(new StoreChange(Enabled + module, null));
         return PublishEnabled();
     }
 
     private CommandResult PublishEnabled()
     {
-        backend.SetEnabledModules(store.Below(Enabled).Select(static entry => entry.Key).ToImmutableSortedSet(StringComparer.Ordinal));
+        _backend.SetEnabledModules(_store.KeysBelow(Enabled).ToImmutableSortedSet(StringComparer.Ordinal));
         return CommandResult.Done;
     }
 }

@@ -1,200 +1,182 @@
-using System.Collections.Immutable;
-using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Sqlite;
+using Microsoft.Data.Sqlite;
 
 namespace MgrPlatform.Manager.Sidecar;
 
 /// <summary>
-/// A sidecar's keys. Format 1 is a directory with <c>format.json</c> and one JSON file per key, named after the key's SHA-256. A file is
-/// replaced by a rename, so a crash leaves its old or its new value. One thread writes at a time, and any may read.
+/// A sidecar's keys, in a SQLite database. It keeps no copy of them in memory. A failure of the disk is thrown as a
+/// <see cref="CommandException"/>. Not thread-safe.
 /// </summary>
-internal sealed class LocalStore
+internal sealed class LocalStore : IDisposable
 {
-    private const int Format = 1;
-    private const int MaxValueBytes = 64 * 1024; // As in the monitors, so that a module that works here also works in the manager.
-    private const int MaxKeys = 100_000;
-    private const string FormatFile = "format.json";
-    private const string Extension = ".entry";
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    /// <summary>As in the monitors, so that a module that works here also works in the manager.</summary>
+    public const int MaxValueBytes = 64 * 1024;
 
-    private readonly string? _directory;
-    private volatile ImmutableDictionary<string, byte[]> _values = [];
+    public const string RemedyForDamage =
+        "Restore its directory from a backup, or move the directory away to start without any packages, settings and stored data";
 
-    /// <param name="directory">Null keeps the keys only in memory.</param>
-    /// <exception cref="IOException">The store is damaged, is newer, belongs to another cluster, or is open to other users.</exception>
-    public LocalStore(string? directory, Guid fsid)
+    // Without a rowid, the values would be in the search tree, and a search would read each large value that it passes.
+    private const string Schema = FreePages.Setting + "CREATE TABLE entries (key TEXT NOT NULL PRIMARY KEY, value BLOB NOT NULL);";
+
+    // FULL syncs the log in each commit. secure_delete overwrites a deleted value, which may be a secret.
+    private const string Settings = "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; PRAGMA journal_size_limit=8388608; "
+        + "PRAGMA secure_delete=ON; PRAGMA temp_store=MEMORY;";
+
+    private readonly string _path;
+    private readonly SqliteConnection _connection;
+    private readonly SqliteCommand _begin;
+    private readonly SqliteCommand _commit;
+    private readonly SqliteCommand _put;
+    private readonly SqliteCommand _remove;
+
+    private LocalStore(string path, Action<SqliteConnection> prepare)
     {
-        _directory = directory;
-        if (directory is null)
-        {
-            return;
-        }
-
-        Directory.CreateDirectory(directory, OwnerOnly | UnixFileMode.UserExecute);
-        RefuseOtherWriters(directory);
-        var header = Path.Combine(directory, FormatFile);
-        var entries = Directory.GetFiles(directory, "*" + Extension);
-        foreach (var file in entries.Append(header))
-        {
-            RefuseOtherWriters(file);
-        }
-
-        if (!File.Exists(header))
-        {
-            Replace(header, new JsonObject { ["format"] = Format, ["fsid"] = fsid });
-            FileSync.Flush(directory);
-            FileSync.Flush(Path.GetDirectoryName(directory)!);
-        }
-
-        var format = Read(header, static json => json.GetProperty("format").GetInt32());
-        if (format != Format)
-        {
-            throw new IOException($"{directory} has format {format}, but this mgrp reads format {Format}; upgrade mgrp");
-        }
-
-        var owner = Read(header, static json => json.GetProperty("fsid").GetGuid());
-        if (owner != fsid)
-        {
-            throw new IOException($"{directory} belongs to cluster {owner}, not to {fsid}; use another --dir");
-        }
-
-        _values = _values.SetItems(entries.Select(static file => Read(file, json => ReadEntry(file, json))));
+        _path = path;
+        _connection = Guard(() => SqliteDatabase.Connect(path, prepare));
+        _begin = _connection.Prepare("BEGIN");
+        _commit = _connection.Prepare("COMMIT");
+        _put = _connection.Prepare(
+            "INSERT INTO entries (key, value) VALUES ($key, $value) ON CONFLICT (key) DO UPDATE SET value = excluded.value",
+            "$key",
+            "$value");
+        _remove = _connection.Prepare("DELETE FROM entries WHERE key = $key", "$key");
     }
 
-    public byte[]? Find(string key) => _values.GetValueOrDefault(key);
+    public static LocalStore InMemory() => new(SqliteDatabase.InMemory, static connection => connection.Execute(Schema));
 
-    /// <summary>The entries whose keys begin with a prefix, without that prefix.</summary>
-    public IEnumerable<KeyValuePair<string, byte[]>> Below(string prefix) => _values
-        .Where(entry => entry.Key.StartsWith(prefix, StringComparison.Ordinal))
-        .OrderBy(static entry => entry.Key, StringComparer.Ordinal)
-        .Select(entry => KeyValuePair.Create(entry.Key[prefix.Length..], entry.Value));
-
-    /// <summary>Stores or (null) removes a key. The change is on disk when this returns.</summary>
-    /// <exception cref="CommandException">A limit is exceeded, or the disk failed.</exception>
-    public void Set(string key, byte[]? value)
+    /// <summary>Writes a new database. The caller syncs it, and must delete it after a failure, because it has no journal.</summary>
+    public static void Create(string path, IEnumerable<StoreChange> entries)
     {
-        if (value?.Length > MaxValueBytes)
-        {
-            throw new CommandException(Errno.FileTooBig, $"the value has {value.Length} bytes; the limit is {MaxValueBytes}");
-        }
-
-        if (value is not null && _values.Count >= MaxKeys && !_values.ContainsKey(key))
-        {
-            throw new CommandException(Errno.NoSpace, $"the sidecar's store is full, with {MaxKeys} keys; see 'module purge'");
-        }
-
-        if (_directory is not null)
-        {
-            Write(_directory, key, value);
-        }
-
-        _values = value is null ? _values.Remove(key) : _values.SetItem(key, value);
+        SqliteDatabase.Create(path);
+        using var store = new LocalStore(path, static created => created.Execute("PRAGMA journal_mode=OFF; " + Schema));
+        store.Write(entries);
+        store.Guard(() => store._connection.Query("PRAGMA journal_mode=WAL")); // Opening it then needs no free space.
     }
 
-    private static void RefuseOtherWriters(string path)
+    /// <exception cref="IOException">The database is damaged.</exception>
+    public static LocalStore Open(string path) => new(path, connection =>
     {
-        if (FolderTrust.FindOtherWriter(path) is { } writer)
+        // SQLite takes a file of length 0 for a new database.
+        if (connection.Query("SELECT 1 FROM sqlite_master WHERE name = 'entries'") is null)
         {
-            throw new IOException(
-                $"{writer}, who could have changed the sidecar's modes, packages and API keys; use another --dir, "
-                + "or, if you trust the store's content, use 'chown' and 'chmod' so that only the sidecar's user can write it");
+            throw new IOException(DescribeDamage(path, "it has no table of keys"));
         }
-    }
 
-    private static string FileNameOf(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key))) + Extension;
+        if (connection.FindDamage() is { } damage)
+        {
+            throw new IOException(DescribeDamage(path, damage));
+        }
 
-    private static void Write(string directory, string key, byte[]? value)
+        connection.Execute(Settings);
+    });
+
+    public byte[]? Find(string key) => Guard(() =>
     {
-        var file = Path.Combine(directory, FileNameOf(key));
+        using var command = _connection.Prepare("SELECT value FROM entries WHERE key = $key", "$key");
+        return command.With(key).ExecuteScalar() as byte[];
+    });
+
+    /// <summary>The keys that begin with a prefix, without that prefix, in the order of their UTF-8 bytes.</summary>
+    public List<string> KeysBelow(string prefix) => Scan("key", prefix, (key, _) => key[prefix.Length..]);
+
+    /// <summary>Converts each entry whose key begins with a prefix, so that the stored bytes are not all in memory at once.</summary>
+    /// <param name="convert">Gets the whole key and the value.</param>
+    public List<T> Below<T>(string prefix, Func<string, byte[], T> convert) =>
+        Scan("key, value", prefix, (key, row) => convert(key, row.GetFieldValue<byte[]>(1)));
+
+    /// <summary>Makes all changes or none, with one sync. They are on disk when this returns.</summary>
+    public void Write(params IEnumerable<StoreChange> changes) => Guard(() =>
+    {
+        var hasRemoved = false;
+        _begin.ExecuteNonQuery();
         try
         {
-            if (value is null)
+            foreach (var (key, value) in changes)
             {
-                File.Delete(file);
-            }
-            else
-            {
-                Replace(file, new JsonObject { ["key"] = key, ["value"] = Convert.ToBase64String(value) });
+                (value is null ? _remove.With(key) : _put.With(key, value)).ExecuteNonQuery();
+                hasRemoved |= value is null;
             }
 
-            FileSync.Flush(directory);
+            _commit.ExecuteNonQuery();
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch
         {
-            throw new CommandException(Errno.InputOutput, $"cannot write to the sidecar's store: {error.Message}");
+            // After some errors, such as a full disk, SQLite has rolled back by itself.
+            if (SQLitePCL.raw.sqlite3_get_autocommit(_connection.Handle) == 0)
+            {
+                _connection.Execute("ROLLBACK");
+            }
+
+            throw;
         }
+
+        if (hasRemoved)
+        {
+            ReleaseFreePages();
+        }
+
+        return true;
+    });
+
+    public void Dispose()
+    {
+        _begin.Dispose();
+        _commit.Dispose();
+        _put.Dispose();
+        _remove.Dispose();
+        _connection.Dispose();
     }
 
-    private static KeyValuePair<string, byte[]> ReadEntry(string file, JsonElement json)
-    {
-        // Writes never replace a copy under another name, so it could bring an old value back at every start.
-        var key = json.GetProperty("key").ToString();
-        return Path.GetFileName(file) == FileNameOf(key)
-            ? new(key, json.GetProperty("value").GetBytesFromBase64())
-            : throw new IOException($"{file} has the key '{key}', which belongs in {FileNameOf(key)}; rename or remove the file");
-    }
+    private static string DescribeDamage(string path, string damage) =>
+        $"{path} is damaged ({damage.ReplaceLineEndings(" ").TrimEnd('.')}). {RemedyForDamage}";
 
-    /// <summary>The key of a damaged entry. It comes first in the file, so it often survives.</summary>
-    private static string? FindKey(string file)
+    private List<T> Scan<T>(string columns, string prefix, Func<string, SqliteDataReader, T> convert) => Guard(() =>
     {
-        using var stream = File.OpenRead(file);
-        var start = new byte[MaxValueBytes];
-        var length = stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
-        var reader = new Utf8JsonReader(start.AsSpan(0, length), isFinalBlock: false, default);
+        // No UTF-8 text has the byte FF, so that bound is above exactly the keys with the prefix.
+        using var command = _connection.Prepare(
+            $"SELECT {columns} FROM entries WHERE key >= $prefix AND key < CAST($end AS TEXT) ORDER BY key", "$prefix", "$end");
+        byte[] end = [.. Encoding.UTF8.GetBytes(prefix), 0xFF];
+        using var reader = command.With(prefix, end).ExecuteReader();
+        List<T> found = [];
+        while (reader.Read())
+        {
+            found.Add(convert(Encoding.UTF8.GetString(reader.GetFieldValue<byte[]>(0)), reader)); // GetString would stop at a NUL.
+        }
+
+        return found;
+    });
+
+    private void ReleaseFreePages()
+    {
         try
         {
-            var key = reader.Read() && reader.Read() && reader.Read() ? reader.GetString() : null;
-            return key is not null && FileNameOf(key) == Path.GetFileName(file) ? key : null;
+            new FreePages(_connection).ReleaseSome();
         }
-        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        catch (SqliteException)
         {
-            return null;
+            // The changes are stored, so they must not be reported as failed. The next removal tries again.
         }
     }
 
-    private static string ExplainDamage(string file)
-    {
-        if (Path.GetFileName(file) == FormatFile)
-        {
-            return $"{file} is damaged; restore it from a backup, or delete it if you are sure that the store belongs to this cluster";
-        }
-
-        var content = FindKey(file) is { } key ? $"It stores the key '{key}'" : "Its key is unreadable";
-        return $"{file} is damaged. {content}. Restore it from a backup, or delete it to start without its value. "
-            + "A lost value can be a module's observe mode or a trust setting, so start without --act and check those first";
-    }
-
-    private static T Read<T>(string file, Func<JsonElement, T> decode)
+    private T Guard<T>(Func<T> use)
     {
         try
         {
-            return new FileInfo(file).Length <= 16 * MaxValueBytes
-                ? decode(JsonElement.Parse(File.ReadAllBytes(file)))
-                : throw new FormatException("the file is too large");
+            return use();
         }
-        catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        catch (SqliteException error)
         {
-            // Skipping it could drop a module's observe mode or the requirement for signatures.
-            throw new IOException(ExplainDamage(file), error);
+            throw error.SqliteErrorCode switch
+            {
+                SqliteErrors.DiskFull => new CommandException(
+                    Errno.NoSpace, $"cannot write to the sidecar's store {_path}: no space left on device; free some space on that disk"),
+                SqliteErrors.Busy => new CommandException(Errno.Busy, $"the sidecar's store {_path} is locked by another process"),
+                SqliteErrors.Corrupt or SqliteErrors.NotADatabase =>
+                    new CommandException(Errno.InputOutput, DescribeDamage(_path, error.Message)),
+                _ => new CommandException(Errno.InputOutput, $"the sidecar's store {_path} failed: {error.Message}"),
+            };
         }
-    }
-
-    private static void Replace(string file, JsonObject content)
-    {
-        var pending = Path.Combine(Path.GetDirectoryName(file)!, "pending");
-        File.Delete(pending); // An existing file would keep its owner and mode.
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly };
-        using (var stream = new FileStream(pending, options))
-        {
-            stream.Write(JsonBytes.Write(json => content.WriteTo(json), endsLine: true).Span);
-            stream.Flush(flushToDisk: true);
-        }
-
-        File.Move(pending, file, overwrite: true);
     }
 }

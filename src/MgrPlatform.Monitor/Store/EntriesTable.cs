@@ -1,3 +1,4 @@
+using MgrPlatform.Sqlite;
 using Microsoft.Data.Sqlite;
 
 namespace MgrPlatform.Monitor.Store;
@@ -9,7 +10,6 @@ namespace MgrPlatform.Monitor.Store;
 /// </summary>
 internal static class EntriesTable
 {
-    private const int DiskFull = 13; // SQLITE_FULL
     private const string Columns = "(prefix TEXT NOT NULL, key TEXT NOT NULL, value BLOB NOT NULL, PRIMARY KEY (prefix, key))";
 
     /// <summary>Creates the table, or copies one of the old layout in a single transaction.</summary>
@@ -33,7 +33,7 @@ internal static class EntriesTable
             command.ExecuteNonQuery();
             transaction.Commit();
         }
-        catch (SqliteException error) when (error.SqliteErrorCode == DiskFull)
+        catch (SqliteException error) when (error.SqliteErrorCode == SqliteErrors.DiskFull)
         {
             // The old layout is only slower. The next start tries again.
         }

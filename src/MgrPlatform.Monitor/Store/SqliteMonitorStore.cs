@@ -1,3 +1,4 @@
+using MgrPlatform.Sqlite;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Quorum;
 using Microsoft.Data.Sqlite;
@@ -22,11 +23,6 @@ public sealed class SqliteMonitorStore : IMonitorStore
     private const int BatchEntries = 256;
     private const long BatchBytes = 1024 * 1024;
 
-    // Seconds to wait for the store's lock, in case the previous process is still exiting. After that, opening the store fails.
-    private const int LockTimeout = 2;
-    private const int Busy = 5; // SQLITE_BUSY
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-
     private readonly string _path;
     private readonly SqliteConnection _connection;
     private readonly SqliteCommand _get;
@@ -48,28 +44,29 @@ public sealed class SqliteMonitorStore : IMonitorStore
     private SqliteMonitorStore(string path)
     {
         _path = path;
-        _connection = Connect(path);
+        _connection = SqliteDatabase.Connect(path, connection => StoreFormat.Check(connection, path));
         // With synchronous=NORMAL, SQLite does not sync at the end of a commit. Sync() does that itself by flushing the WAL file.
-        Execute(FreePages.Setting + "PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL; PRAGMA journal_size_limit=67108864;");
+        _connection.Execute(
+            FreePages.Setting + "PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL; PRAGMA journal_size_limit=67108864;");
         EntriesTable.Prepare(_connection);
-        Execute("CREATE TABLE IF NOT EXISTS commits (number INTEGER PRIMARY KEY, operations BLOB NOT NULL);");
-        _get = Prepare("SELECT value FROM entries WHERE prefix = $prefix AND key = $key", "$prefix", "$key");
-        _scan = Prepare(
+        _connection.Execute("CREATE TABLE IF NOT EXISTS commits (number INTEGER PRIMARY KEY, operations BLOB NOT NULL);");
+        _get = _connection.Prepare("SELECT value FROM entries WHERE prefix = $prefix AND key = $key", "$prefix", "$key");
+        _scan = _connection.Prepare(
             "SELECT key, value FROM entries WHERE prefix = $prefix AND key >= $key AND ($inclusive OR key <> $key) ORDER BY key",
             "$prefix",
             "$key",
             "$inclusive");
-        _put = Prepare(
+        _put = _connection.Prepare(
             "INSERT INTO entries (prefix, key, value) VALUES ($prefix, $key, $value) "
             + "ON CONFLICT (prefix, key) DO UPDATE SET value = excluded.value",
             "$prefix",
             "$key",
             "$value");
-        _erase = Prepare("DELETE FROM entries WHERE prefix = $prefix AND key = $key", "$prefix", "$key");
-        _eraseRange = Prepare(
+        _erase = _connection.Prepare("DELETE FROM entries WHERE prefix = $prefix AND key = $key", "$prefix", "$key");
+        _eraseRange = _connection.Prepare(
             "DELETE FROM entries WHERE prefix = $prefix AND key >= $key AND ($end = '' OR key < $end)", "$prefix", "$key", "$end");
-        _addCommit = Prepare("INSERT INTO commits (operations) VALUES ($operations)", "$operations");
-        _deleteCommits = Prepare("DELETE FROM commits");
+        _addCommit = _connection.Prepare("INSERT INTO commits (operations) VALUES ($operations)", "$operations");
+        _deleteCommits = _connection.Prepare("DELETE FROM commits");
         StoreFormat.Mark(_connection);
         _log = new CommitLog(path);
         _freePages = new FreePages(_connection);
@@ -126,8 +123,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
     {
         try
         {
-            new FileStream(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly })
-                .Dispose();
+            SqliteDatabase.Create(path);
         }
         catch (IOException error)
         {
@@ -238,10 +234,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
     /// <exception cref="MonitorStoreException">The database is damaged.</exception>
     public void CheckIntegrity()
     {
-        using var command = Prepare("PRAGMA integrity_check(1)");
-        command.Transaction = _transaction;
-        var result = Guard(_path, command.ExecuteScalar);
-        if (result is not "ok")
+        if (Guard(_path, _connection.FindDamage) is { } result)
         {
             throw new MonitorStoreException($"the store is damaged: {result}");
         }
@@ -265,34 +258,13 @@ public sealed class SqliteMonitorStore : IMonitorStore
         _connection.Dispose();
     }
 
-    /// <summary>Opens the database in exclusive locking mode and checks its format. Nothing is written.</summary>
-    private static SqliteConnection Connect(string path)
-    {
-        var connection = new SqliteConnection(
-            new SqliteConnectionStringBuilder { DataSource = path, Pooling = false, DefaultTimeout = LockTimeout }.ToString());
-        try
-        {
-            connection.Open();
-            using var command = connection.CreateCommand();
-            command.CommandText = "PRAGMA locking_mode=EXCLUSIVE;";
-            command.ExecuteNonQuery();
-            StoreFormat.Check(connection, path);
-            return connection;
-        }
-        catch
-        {
-            connection.Dispose();
-            throw;
-        }
-    }
-
     private static T Guard<T>(string path, Func<T> use)
     {
         try
         {
             return use();
         }
-        catch (SqliteException error) when (error.SqliteErrorCode == Busy)
+        catch (SqliteException error) when (error.SqliteErrorCode == SqliteErrors.Busy)
         {
             throw new MonitorStoreException($"the store at {path} is locked by another process; is this monitor already running?", error);
         }
@@ -416,31 +388,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
 
     private void Run(SqliteCommand command, params ReadOnlySpan<object> values)
     {
-        for (var i = 0; i < values.Length; i++)
-        {
-            command.Parameters[i].Value = values[i];
-        }
-
         command.Transaction = _transaction;
-        command.ExecuteNonQuery();
-    }
-
-    private SqliteCommand Prepare(string text, params ReadOnlySpan<string> parameters)
-    {
-        var command = _connection.CreateCommand();
-        command.CommandText = text;
-        foreach (var parameter in parameters)
-        {
-            command.Parameters.Add(new SqliteParameter { ParameterName = parameter });
-        }
-
-        return command;
-    }
-
-    private void Execute(string text)
-    {
-        using var command = _connection.CreateCommand();
-        command.CommandText = text;
-        command.ExecuteNonQuery();
+        command.With(values).ExecuteNonQuery();
     }
 }

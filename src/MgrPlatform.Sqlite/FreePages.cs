@@ -1,17 +1,16 @@
 using System.Globalization;
 using Microsoft.Data.Sqlite;
 
-namespace MgrPlatform.Monitor.Store;
+namespace MgrPlatform.Sqlite;
 
 /// <summary>
 /// Returns unused pages to the file system. SQLite keeps the pages of deleted rows for later writes. After a large trim they can be
-/// most of the file, and the health check would keep reporting the store as too big.
+/// most of the file, and a monitor's health check would keep reporting the store as too big.
 /// </summary>
-internal sealed class FreePages(SqliteConnection connection)
+public sealed class FreePages(SqliteConnection connection)
 {
     // Less free space than this is not worth returning, because new writes soon reuse it.
     private const long MinFreeBytes = 16 * 1024 * 1024;
-    private const int DiskFull = 13; // SQLITE_FULL
 
     // About twice the pages that are written between two calls. Freeing them takes a few milliseconds.
     private const int PagesPerCall = 512;
@@ -33,11 +32,9 @@ internal sealed class FreePages(SqliteConnection connection)
 
         try
         {
-            using var command = connection.CreateCommand();
-            command.CommandText = "VACUUM";
-            command.ExecuteNonQuery();
+            connection.Execute("VACUUM");
         }
-        catch (SqliteException error) when (error.SqliteErrorCode == DiskFull)
+        catch (SqliteException error) when (error.SqliteErrorCode == SqliteErrors.DiskFull)
         {
             // Rewriting needs free space equal to the data in use. The store is unchanged and still valid.
         }
@@ -66,10 +63,5 @@ internal sealed class FreePages(SqliteConnection connection)
         return free * ReadPragma("page_size") > MinFreeBytes && free * 4 > ReadPragma("page_count");
     }
 
-    private long ReadPragma(string pragma)
-    {
-        using var command = connection.CreateCommand();
-        command.CommandText = "PRAGMA " + pragma;
-        return command.ExecuteScalar() as long? ?? 0;
-    }
+    private long ReadPragma(string pragma) => connection.Query("PRAGMA " + pragma) as long? ?? 0;
 }
