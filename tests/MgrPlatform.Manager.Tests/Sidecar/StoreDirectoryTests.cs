@@ -93,7 +93,8 @@ public sealed class StoreDirectoryTests : IDisposable
     {
         using var disk = new SmallDisk(_folder);
         CopySample(1);
-        var before = EntryFiles.List(_folder).Append(Path.Combine(_folder, "format.json")).ToDictionary(file => file, File.ReadAllText);
+        var before = EntryFiles.List(_folder).Append(Path.Combine(_folder, "format.json"))
+            .ToDictionary(static file => file, File.ReadAllText);
         LocalStore? store = null;
         var failures = 0;
         for (disk.Fill(); store is null; disk.Free(4096))
