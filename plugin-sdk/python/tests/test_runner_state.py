@@ -51,7 +51,7 @@ class State(RunnerTest):
                 raise HostError("add \"k\" to capabilities.store in plugin.json", 13)
         runner = self.start(cluster=Strict())
         answer = runner.command("put", key="k", value="v")
-        self.assertEqual(answer["retval"], -22)
+        self.assertEqual(answer["retval"], -13)
         self.assertIn("add \"k\" to capabilities.store", answer["stderr"])
         self.assertEqual(runner.command("read", key="k")["stdout"], "None")
 
