@@ -102,4 +102,6 @@ def transitions(context: Context, unpack: Step) -> list[Step]:
         step('16', 50, [], '--release', '16'),
         step('20', 50, ['ceph20'], '--release', '20'),
         Step('transitions/ports', ['tests/thrasher/reloads'], 45, ['ceph16', 'dotnet', 'node'], [unpack], uses=Uses.MACHINE),
+        *(Step(f'transitions/transfers/{host}', ['tests/thrasher/transfers', '--seed', str(context.seed), '--host', host], 30,
+               ['ceph16', 'dotnet', 'node'], [unpack], uses=Uses.MACHINE) for host in ('manager', 'sidecar')),
     ]

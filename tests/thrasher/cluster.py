@@ -44,6 +44,9 @@ rule stretch {
 class Cluster:
     """A context manager. Without `mgrp`, the monitors and managers are Ceph's. `options` override the file `base`."""
 
+    # A benchmark of writes turns this off, so that a sync has its real cost.
+    prefers_memory = True
+
     def __init__(self, topology: Topology = Topology(), mgrp: Optional[Path] = None, options: str = "",
                  address: Optional[str] = None, launcher: Launcher = lambda _: [], base: Path = _OPTIONS,
                  monitor_addresses: Sequence[str] = ()) -> None:
@@ -59,7 +62,7 @@ class Cluster:
         self._epochs_added = 0
 
     def __enter__(self) -> "Cluster":
-        self.folder = Path(tempfile.mkdtemp(prefix="thrash-", dir=_memory_folder()))
+        self.folder = Path(tempfile.mkdtemp(prefix="thrash-", dir=_memory_folder() if self.prefers_memory else None))
         self.conf = self.folder / "ceph.conf"
         self.environment = {**os.environ, "CEPH_CONF": str(self.conf), "PATH": f"{self.folder}/bin:/usr/bin:{os.environ['PATH']}"}
         self.daemons = Daemons(self.folder, self.environment, self._launcher)

@@ -1,4 +1,4 @@
-"""The two kinds of cluster. Each has one monitor, and leaves its managers to hosts.py."""
+"""The kinds of cluster. Each has one monitor, and leaves its managers to hosts.py."""
 
 import shutil
 import subprocess
@@ -33,15 +33,22 @@ mds_tick_interval = 0.2
 """
 
 
-class RealCluster(Cluster):
-    def __init__(self) -> None:
-        super().__init__(Topology(hosts=(1,), monitor_count=1, manager_count=0), options=_REAL_OPTIONS + _FAST_RECONNECT)
+class MonitorCluster(Cluster):
+    """ceph-mon, by default without OSDs."""
+
+    def __init__(self, hosts: tuple[int, ...] = (), options: str = "mon_mgr_beacon_grace = 60") -> None:
+        super().__init__(Topology(hosts=hosts, monitor_count=1, manager_count=0), options=options + _FAST_RECONNECT)
 
     def stop_monitor(self) -> None:
         self.daemons.kill(_MONITOR)
 
     def start_monitor(self) -> None:
         self.daemons.start(_MONITOR)
+
+
+class RealCluster(MonitorCluster):
+    def __init__(self) -> None:
+        super().__init__(hosts=(1,), options=_REAL_OPTIONS)
 
     def _start(self) -> None:
         super()._start()
@@ -102,4 +109,4 @@ class DevCluster(Cluster):
         wait_until_resolved(find_problem, interval=0.1)
 
 
-AnyCluster = Union[RealCluster, DevCluster]
+AnyCluster = Union[MonitorCluster, DevCluster]

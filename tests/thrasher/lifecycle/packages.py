@@ -20,16 +20,16 @@ _SOURCES = Path(__file__).with_name("probe")
 
 
 @functools.cache
-def code_of(language: str, mgrp: Path) -> bytes:
+def code_of(language: str, mgrp: Path, sources: Path = _SOURCES) -> bytes:
     if language != "dotnet":
-        return (_SOURCES / ENTRIES[language]).read_bytes()
+        return (sources / ENTRIES[language]).read_bytes()
     # Outside the repository, its build settings do not apply.
     with tempfile.TemporaryDirectory() as folder:
-        shutil.copytree(_SOURCES, folder, dirs_exist_ok=True)
+        shutil.copytree(sources, folder, dirs_exist_ok=True)
         build = subprocess.run(release.on_host("dotnet", "build", "--disable-build-servers", "-o", "out"), cwd=folder,
                                env={**os.environ, "MGRP_SDK": str(mgrp.parent / "sdk/dotnet")}, capture_output=True, text=True, timeout=600)
         if build.returncode:
-            raise Failure(f"the .NET probe does not build: {build.stdout}{build.stderr}")
+            raise Failure(f"the .NET module in {sources} does not build: {build.stdout}{build.stderr}")
         return Path(folder, "out", ENTRIES[language]).read_bytes()
 
 

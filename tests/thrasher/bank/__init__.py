@@ -1,0 +1,1 @@
+"""Transfers between accounts in a module's store, through kills and failovers."""
