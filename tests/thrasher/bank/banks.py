@@ -7,16 +7,19 @@ import itertools
 import json
 import random
 import threading
+import time
 from collections import Counter
 from functools import partial
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any, Callable, TypeVar
 
+from ..admin import Refused
 from ..lifecycle import packages
 from ..lifecycle.commands import until_accepted
 from ..lifecycle.hosts import Hosts
 from ..waiting import in_background
 
+T = TypeVar("T")
 _SOURCES = Path(__file__).with_name("module")
 _ACCOUNTS = [f"account/{number}" for number in range(10)]
 # Faster retries of so many clients would take the CPU from a manager that is starting.
@@ -46,7 +49,7 @@ class Bank:
     def start(self, clients: int, seed: int) -> None:
         for client in range(clients):
             self._in_background(self._transfer, client, random.Random(f"{seed} {self.name} {client}"))
-        self._in_background(self._repeat, 0.1, lambda: self._check_sum("list"))
+        self._in_background(self._repeat, 0.2, lambda: self._check_sum("list"))
         self._in_background(self._repeat, 0.5, lambda: self._check_sum("read"))
         self._in_background(self._repeat, 2, self._check_export)
 
@@ -80,16 +83,27 @@ class Bank:
             source, destination = choices.sample(_ACCOUNTS, 2)
             request = partial(self._hosts.run, f"{self.name} transfer", transfer=transfer, source=source, destination=destination,
                               amount=amount, plain=self._plain_writes)
-            reply = until_accepted(request, _RETRY_SECONDS)
+            reply = self._resend(request)
             with self._lock:
                 self._acknowledged[f"transfer/{transfer}"] = f"{source} {destination} {amount}"
             self._count("transfers")
             if reply.strip() == "repeated":
                 self._count("resent after they were stored")
+            # Python handles one command at a time, so the readers below seldom get a turn there.
+            self._resend(lambda: self._check_sum("list"))
+
+    def _resend(self, request: Callable[[], T]) -> T:
+        """Has no time limit while the faults go on, because each one can send a client back to the end of the queue."""
+        while not self._stopping.is_set():
+            try:
+                return request()
+            except Refused:
+                time.sleep(_RETRY_SECONDS)
+        return until_accepted(request)
 
     def _repeat(self, interval: float, check: Callable[[], object]) -> None:
         while not self._stopping.wait(interval):
-            until_accepted(check, _RETRY_SECONDS)
+            self._resend(check)
 
     def _check_sum(self, command: str) -> None:
         balances = json.loads(self._hosts.run(f"{self.name} {command}"))

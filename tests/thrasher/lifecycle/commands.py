@@ -32,7 +32,7 @@ def send(path: Path, arguments: dict[str, Any], data: bytes = b"") -> bytes:
     return output
 
 
-def until_accepted(call: Callable[[], T], interval: float = 0.25) -> T:
+def until_accepted(call: Callable[[], T]) -> T:
     deadline = time.monotonic() + TIMEOUT
     while True:
         try:
@@ -40,7 +40,7 @@ def until_accepted(call: Callable[[], T], interval: float = 0.25) -> T:
         except Refused as refusal:
             if time.monotonic() > deadline:
                 raise Failure(f"after {TIMEOUT} s, {refusal}") from None
-            time.sleep(interval)
+            time.sleep(0.25)
 
 
 def _read_frame(stream: BinaryIO) -> bytes:
