@@ -46,8 +46,8 @@ internal sealed class SimulatedBank(World world, SimulatedRunner run, IReadOnlyD
 
     public void Check()
     {
-        // An import stops only the active manager's run. One on a standby gets the new data key by key.
-        if (run.HasStarted || PendingChange.Find(run.Term.Store, Module) is not { Data: not null })
+        // An import stops only the active manager's run. One on another manager gets the new data key by key.
+        if ((run.HasStarted && run.Term.IsActive) || PendingChange.Find(run.Term.Store, Module) is not { Data: not null })
         {
             Check(world, store, "a run");
         }

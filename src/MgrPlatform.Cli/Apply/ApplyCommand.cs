@@ -11,7 +11,8 @@ internal sealed class ApplyCommand
 
     private readonly Argument<string> _file = new("file") { Description = "A YAML or JSON file, or - for standard input" };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Check the file and print the changes, but make none" };
-    private readonly Option<bool> _grant = new("--grant") { Description = "Allow packages without a sandbox, and upgrades that request more access" };
+    private readonly Option<bool> _grant =
+        new("--grant") { Description = "Allow packages without a sandbox, and upgrades that request more access" };
     private readonly ConnectionOptions _connection = new(directoryHelp: "Use the sidecar or dev cluster in this directory");
 
     private readonly Option<string> _format = new Option<string>("--format", "-f")

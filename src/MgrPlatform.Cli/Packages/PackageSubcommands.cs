@@ -41,14 +41,14 @@ internal static class PackageSubcommands
             });
     }
 
-    public static string Describe(string package, string what)
+    public static string Describe(string package, string what, bool isUnconfined = false)
     {
         var (size, checksum) = (new FileInfo(package).Length, Checksum.OfFile(package));
         var source = size > PackageContents.MaxStoredBytes
             ? $"--url URL --sha256 {checksum}    (too large to be stored by the monitors)"
             : $"-i {package}";
         return $"{package}: {what}, {(size + 1023) / 1024} KiB, sha256 {checksum}\n\n"
-            + $"Install it on an mgrp manager or sidecar:\n  ceph module install {source}";
+            + $"Install it on an mgrp manager or sidecar:\n  ceph module install {(isUnconfined ? "--grant " : "")}{source}";
     }
 
     public static Command Subcommand(Command command, Func<ParseResult, CancellationToken, Task<string>> run)

@@ -149,8 +149,12 @@ internal static partial class DenialReader
         return rules.AllowsWriting(directory) ? null : Writing(path, directory, folder);
     }
 
-    private static Denial Reading(string path) =>
-        new($"open {path}", $"\"files\": {{\"read\": [{Quote(path)}]}}", " (\"write\" instead of \"read\" for writing)");
+    private static Denial Reading(string path) => new(
+        $"open {path}",
+        $"\"files\": {{\"read\": [{Quote(path)}]}}",
+        path.EndsWith("keyring", StringComparison.Ordinal)
+            ? ", but that gives the module all the rights of this key, whatever its capabilities are"
+            : " (\"write\" instead of \"read\" for writing)");
 
     private static Denial Writing(string path, string grant, string folder) => Posix.IsWithin(path, folder)
         ? new Denial($"write {path}", null, "its own directory is read-only, so write to its data directory")

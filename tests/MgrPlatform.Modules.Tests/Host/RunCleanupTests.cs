@@ -10,7 +10,8 @@ public sealed class RunCleanupTests
 {
     private const string Timers = "/proc/self/timers";
 
-    private const string Manifest = """{ "name": "images", "sandbox": false, "version": "1.0.0", "language": "python", "capabilities": { "rados": true } }""";
+    private const string Manifest =
+        """{ "name": "images", "sandbox": false, "version": "1.0.0", "language": "python", "capabilities": { "rados": true } }""";
 
     private const string Source = """
         from mgr_module import MgrModule

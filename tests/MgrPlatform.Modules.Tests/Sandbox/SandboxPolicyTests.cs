@@ -94,7 +94,7 @@ public sealed class SandboxPolicyTests
         Assert.Equal("none: the module has no manifest", $"{(await probe.SandboxInfoAsync())["summary"]}");
 
         await probe.SetAsync("sandbox", "on");
-        Assert.Contains("to the option mgr/probe_py/sandbox", await probe.FailAsync("read", keyring), StringComparison.Ordinal);
+        Assert.Matches("to the option mgr/probe_py/sandbox, but .* all the rights of this key", await probe.FailAsync("read", keyring));
 
         await probe.SetAsync("sandbox", null);
         Assert.Equal("secret\n", await probe.DoAsync("read", keyring));
