@@ -124,16 +124,11 @@ public sealed partial class RebalanceModule : IDisposable
         foreach (var job in jobs)
         {
             var cancel = new JsonObject { ["prefix"] = "module job cancel", ["module"] = "rebalance", ["job"] = job.Name };
-            if (await Host.SendCommandAsync(CephTarget.Mgr, cancel, cancellationToken) is { IsSuccess: false } failure)
+            if (await MonitorCommands.TrySendAsync(Host, CephTarget.Mgr, cancel, cancellationToken) is { IsSuccess: false } failure)
             {
-                return failure;
+                var remedy = $"To stop the job yourself, run 'module job cancel rebalance {job.Name}'";
+                return failure with { Status = $"{failure.Status}\n{remedy}" };
             }
-        }
-
-        var after = await Host.Jobs.ListAsync(cancellationToken);
-        if (after.FirstOrDefault(static job => !job.IsFinished && job.Status != "cancelling") is { } left)
-        {
-            return CommandReply.Failure(ErrorCode.PermissionDenied, $"in observe mode, run 'module job cancel rebalance {left.Name}'");
         }
 
         return CommandReply.Success(

@@ -117,7 +117,7 @@ internal sealed class MonitoringTls(ModuleHost host)
         var issued = Parse(reply);
         if (issued.Text("cert").Length == 0)
         {
-            var cause = reply.IsSuccess ? "returned no certificate; is this module in observe mode?" : $"failed: {reply.Status}";
+            var cause = reply.IsSuccess ? "returned no certificate" : $"failed: {reply.Status}";
             throw new CryptographicException($"'ceph {CertificateCommand} prometheus' {cause}");
         }
 

@@ -64,7 +64,7 @@ internal sealed record DrainedOsds(int Format, Dictionary<int, string> Osds)
         var commands = marked.Select(static osd => new JsonObject { ["prefix"] = "config rm", ["who"] = $"osd.{osd}", ["name"] = Mark });
         await MonitorCommands.SendAsync(host, commands, cancellationToken);
 
-        // In observe mode, the commands succeed without an effect.
+        // The commands can fail, and observe mode holds them back.
         var left = marked.Count > 0 ? marked.Intersect(MarkedIn(await host.GetPlacementModelAsync(cancellationToken))).ToList() : [];
         if (left.Count > 0)
         {

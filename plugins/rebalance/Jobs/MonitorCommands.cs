@@ -16,7 +16,7 @@ internal static class MonitorCommands
         List<(JsonObject, string)> failures = [];
         foreach (var batch in commands.Chunk(BatchSize))
         {
-            var replies = batch.Select(command => host.SendCommandAsync(CephTarget.Mon, command, cancellationToken).AsTask());
+            var replies = batch.Select(command => TrySendAsync(host, CephTarget.Mon, command, cancellationToken));
             foreach (var (command, reply) in batch.Zip(await Task.WhenAll(replies)))
             {
                 if (!reply.IsSuccess)
@@ -27,5 +27,19 @@ internal static class MonitorCommands
         }
 
         return failures;
+    }
+
+    /// <summary>A change that observe mode holds back is a failed reply, whose message says how to allow changes.</summary>
+    public static async Task<CommandReply> TrySendAsync(
+        ModuleHost host, CephTarget target, JsonObject command, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await host.SendCommandAsync(target, command, cancellationToken);
+        }
+        catch (ModuleCallException error) when (error.Errno == -ErrorCode.PermissionDenied)
+        {
+            return CommandReply.Failure(ErrorCode.PermissionDenied, error.Message);
+        }
     }
 }

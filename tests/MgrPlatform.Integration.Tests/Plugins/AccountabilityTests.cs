@@ -85,6 +85,9 @@ public sealed class AccountabilityTests
     {
         TestModuleHost.WriteFile(plugins, "flagger", "module.py", Flagger);
         TestModuleHost.WriteFile(
-            plugins, "flagger", "plugin.json", """{"name": "flagger", "language": "python", "capabilities": {"commands": ["osd set"]}}""");
+            plugins,
+            "flagger",
+            "plugin.json",
+            """{"name": "flagger", "language": "python", "held_changes": "succeed", "capabilities": {"commands": ["osd set"]}}""");
     }
 }

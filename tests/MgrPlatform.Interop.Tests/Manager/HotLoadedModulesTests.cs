@@ -96,7 +96,7 @@ public sealed class HotLoadedModulesTests
         Assert.Equal(
             Languages.SelectMany(_ => greetings.Select(static text => (0, text, ""))),
             replies[..^2].Select(static reply => (reply.Code, reply.Output.TrimEnd('\n'), reply.Status)));
-        Assert.Equal(-22, replies[^2].Code); // As in Ceph, whatever a command throws; the reason is in the status.
+        Assert.Equal(-13, replies[^2].Code); // The command has not caught a denial.
         Assert.Contains("mon_map", replies[^2].Status, StringComparison.Ordinal);
         Assert.Equal(-22, replies[^1].Code);
     }

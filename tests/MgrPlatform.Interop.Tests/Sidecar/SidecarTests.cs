@@ -38,7 +38,7 @@ public sealed class SidecarTests : IDisposable
         {
             await AskSidecarAsync("mgr module disable rest");
             await AskSidecarAsync("mgr module enable sidecar_py");
-            Assert.Matches("recorded and not sent", (await RunAsync("ceph --dir side side noout")).Error);
+            Assert.Matches("recorded and not sent", (await RunAsync("ceph --dir side side noout", Errno.PermissionDenied)).Error);
             Assert.Equal("1", await AskSidecarAsync("side count"));
             await KillAsync(first);
         }
@@ -122,7 +122,8 @@ public sealed class SidecarTests : IDisposable
         Assert.Matches("^CLASS +OSDS", (await RunAsync($"run {Reader} rebalance plan")).Output);
         var preview = (await RunAsync($"run {Reader} preview osd pause", 125)).Output;
         Assert.True(preview.StartsWith("Verdict: unsafe\n- Client I/O is paused.", StringComparison.Ordinal), preview);
-        Assert.Matches("not sent.*\n  osd set key=noout", (await RunAsync($"run --module {Probe} side noout")).Error);
+        var held = await RunAsync($"run --module {Probe} side noout", Errno.PermissionDenied);
+        Assert.Matches("not sent.*\n  osd set key=noout", held.Error);
         Assert.DoesNotMatch("noout", await cluster.AskAsync("osd dump", Token));
     }
 

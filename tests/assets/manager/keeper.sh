@@ -24,6 +24,9 @@ pack() {
   jq -n --arg version "$2" --arg level "${3:-}" '
     {name: "keeper", $version, language: "python", $level, capabilities: {commands: ["osd pool create"], store: ["*"]}}
     | del(.level | select(. == ""))' > keeper/plugin.json
+
+  # The module works in observe mode, and the older releases do not know this field.
+  [ "$1" = "$old" ] || sed -i '1a "held_changes": "succeed",' keeper/plugin.json
   cat > keeper/module.py << EOF
 from mgr_module import CLIWriteCommand, MgrModule, Option
 from mgrp import every
