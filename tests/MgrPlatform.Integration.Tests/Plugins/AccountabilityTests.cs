@@ -88,6 +88,9 @@ public sealed class AccountabilityTests
             plugins,
             "flagger",
             "plugin.json",
-            """{"name": "flagger", "language": "python", "held_changes": "succeed", "capabilities": {"commands": ["osd set"]}}""");
+            """
+            {"name": "flagger", "language": "python", "sandbox": false, "held_changes": "succeed",
+             "capabilities": {"commands": ["osd set"]}}
+            """);
     }
 }

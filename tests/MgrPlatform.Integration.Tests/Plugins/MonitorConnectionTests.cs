@@ -18,7 +18,7 @@ public sealed class MonitorConnectionTests : IDisposable
     public async Task A_module_sees_an_outage_of_the_monitors_in_a_manager_and_in_a_sidecar()
     {
         var plugins = Path.Combine(_folder, "plugins");
-        TestModuleHost.WriteFile(plugins, "beat", "plugin.json", """{"name": "beat", "version": "1.0.0", "language": "python"}""");
+        TestModuleHost.WriteFile(plugins, "beat", "plugin.json", """{"name": "beat", "language": "python", "sandbox": false}""");
         TestModuleHost.WriteFile(plugins, "beat", "module.py", $$"""
             import pathlib, threading
             from mgr_module import MgrModule
