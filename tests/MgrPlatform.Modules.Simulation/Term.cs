@@ -96,6 +96,8 @@ internal sealed partial class Term(World world, Manager manager) : IModuleBacken
 
     public bool WasReplaced => ActiveSince is not null && !IsActive;
 
+    private DateTimeOffset? StoredYieldTime => DiskRecord.Records.Find(world.Monitors.Store, manager.Name).Value?.YieldedAt;
+
     public void Activate(uint epoch)
     {
         _epoch = epoch;
@@ -163,7 +165,15 @@ internal sealed partial class Term(World world, Manager manager) : IModuleBacken
             var model = world.Models.GetValueOrDefault(module);
             var before = model is null ? "" : world.Monitors.KeysOf(module);
             run?.StoredWrites.Add((key, value));
+            var yieldedAt = StoredYieldTime;
             world.Monitors.Set(key, value);
+            if (StoredYieldTime != yieldedAt)
+            {
+                // The decision counts from its commit, which can come after the end of the term if the monitors were down.
+                _isYielding = true;
+                manager.YieldedAt = IsEnding ? world.Time.Now : manager.YieldedAt;
+            }
+
             if (run is not null)
             {
                 model?.Wrote(run, before, world.Monitors.KeysOf(module));
@@ -259,7 +269,6 @@ internal sealed partial class Term(World world, Manager manager) : IModuleBacken
     {
         world.History.Note($"    {entry}");
         world.History.ClusterLog.Add(entry.Message);
-        _isYielding |= entry.Message.Contains("fails over to a standby", StringComparison.Ordinal);
         if (Eviction().Match(entry.Message) is { Success: true } eviction)
         {
             world.Models.GetValueOrDefault(eviction.Groups["module"].Value)?.NoteEviction();

@@ -4,7 +4,7 @@ namespace MgrPlatform.Integration.Tests.RandomInput;
 internal static class RunnerSamples
 {
     public const string Manifest = """
-        {"name": "noise", "language": "python", "capabilities": {
+        {"name": "noise", "language": "python", "sandbox": false, "capabilities": {
             "documents": ["*"], "commands": ["osd unset"], "store": ["*"], "remote": ["noise.*"], "options": ["planner"],
             "health": true, "progress": true, "cluster_log": true, "rados": true, "call_routes": true}}
         """;
