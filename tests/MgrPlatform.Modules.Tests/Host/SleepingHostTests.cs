@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Tests.Host;
 [Collection(AloneCollection.Name)]
 public sealed class SleepingHostTests
 {
-    private const string Manifest = """{ "name": "quiet", "version": "1.0.0", "language": "python", "limits": { "memory_mib": 100 } }""";
+    private const string Manifest = """{ "name": "quiet", "language": "python", "sandbox": false, "limits": { "memory_mib": 100 } }""";
 
     private const string Source = """
         import os, threading
