@@ -153,7 +153,7 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
             ["keep_ports"] = KeepsPorts,
             ["capabilities"] = capabilities,
             ["sandbox"] = false, // The simulated runs are no processes.
-            ["held_changes"] = Has(Traits.Package) ? "fail" : "succeed",
+            ["held_changes"] = Has(Traits.HasWork) ? "succeed" : "fail", // Only the host can keep a misled job from storing its step.
             ["limits"] = new JsonObject { ["concurrency"] = 1 },
         };
         return JsonSerializer.SerializeToUtf8Bytes(manifest);
