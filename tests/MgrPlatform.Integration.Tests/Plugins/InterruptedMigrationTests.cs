@@ -100,7 +100,7 @@ public sealed class InterruptedMigrationTests : IDisposable
     {
         Touch("attempts");
         TestModuleHost.WriteFile(Plugins, "keeper", "plugin.json", """
-            {"name": "keeper", "language": "python", "store_version": 2, "capabilities": {"store": ["*"]}}
+            {"name": "keeper", "language": "python", "sandbox": false, "store_version": 2, "capabilities": {"store": ["*"]}}
             """);
         TestModuleHost.WriteFile(Plugins, "keeper", "module.py", $"""
             import os, pathlib, time
