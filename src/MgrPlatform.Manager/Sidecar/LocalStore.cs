@@ -103,7 +103,7 @@ internal sealed class LocalStore : IDisposable
         }
         catch
         {
-            // After some errors, such as a full disk, SQLite has rolled back by itself.
+            // After some errors, such as a full disk, SQLite has already rolled back.
             if (SQLitePCL.raw.sqlite3_get_autocommit(_connection.Handle) == 0)
             {
                 _connection.Execute("ROLLBACK");

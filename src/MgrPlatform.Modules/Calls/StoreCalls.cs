@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
@@ -37,11 +36,10 @@ internal sealed class StoreCalls(HostEnvironment env, StoreWriter writer) : IHos
         ? key
         : throw new ModuleCallException(-Errno.Invalid, "a key must have 1 to 512 characters");
 
-    private static int SizeOf(string? value) => value is null ? 0 : Encoding.UTF8.GetByteCount(value);
-
     private static ModuleCallException TooLarge(int errno, string key, string? value) => new(
         errno,
-        $"the value of '{key}' is too long: it has {SizeOf(value)} bytes, and the default limit is 64 KiB; split it over several keys");
+        $"the value of '{key}' is too long: it has {StoreWriter.SizeOf(value)} bytes, "
+        + "and the default limit is 64 KiB; split it over several keys");
 
     private static Writes ReadWrites(JsonElement given)
     {
@@ -57,7 +55,7 @@ internal sealed class StoreCalls(HostEnvironment env, StoreWriter writer) : IHos
             writes[CheckKey(write.Name)] = write.Value.GetString();
         }
 
-        var bytes = writes.Values.Sum(static value => (long)SizeOf(value));
+        var bytes = writes.Values.Sum(static value => (long)StoreWriter.SizeOf(value));
         return writes.Count <= MaxTransactionKeys && bytes <= MaxTransactionBytes ? writes : throw new ModuleCallException(
             -Errno.TooLong,
             $"nothing was stored, because the transaction writes {writes.Count} keys with {bytes} bytes of values; "
@@ -158,7 +156,7 @@ internal sealed class StoreCalls(HostEnvironment env, StoreWriter writer) : IHos
             catch (ModuleCallException error) when (error.Errno == -Errno.FileTooBig)
             {
                 // The monitors' message names no key, and advises changing their option.
-                var (key, value) = writes.MaxBy(static write => SizeOf(write.Value));
+                var (key, value) = writes.MaxBy(static write => StoreWriter.SizeOf(write.Value));
                 throw TooLarge(error.Errno, key, value);
             }
         });

@@ -119,7 +119,7 @@ internal sealed class PackageRollback(
     private static string HowToGoFurther(string module, Installation installed) =>
         $"to go back to {installed.Previous!.Version}, run 'ceph module rollback {module} --from {installed.Current.Version}'";
 
-    /// <summary>The sender probably means that upgrade. Undoing the one before it would delete the version that works.</summary>
+    /// <summary>The sender probably means that upgrade. Undoing the previous one would delete the version that works.</summary>
     private void RefuseAfterFailedUpgrade(string module, Installation installed)
     {
         if (_failedUpgrades.GetValueOrDefault(module) == installed.Current.Sha256)

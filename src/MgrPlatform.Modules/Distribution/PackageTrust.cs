@@ -20,7 +20,7 @@ internal sealed class PackageTrust(PackageOptions options, PackageCache cache)
         return Admit(records, package, sha256, isFromPlainIndex: false);
     }
 
-    /// <param name="isFromPlainIndex">Its checksum came over HTTP too, so anybody who can alter the traffic could have chosen both.</param>
+    /// <param name="isFromPlainIndex">Its checksum came over HTTP too, so an attacker on the network could have chosen both.</param>
     /// <returns>A note about the signature, to print after the package's name.</returns>
     /// <exception cref="CommandException">The cluster does not accept the package.</exception>
     public string Admit(PackageRecords records, PackageReader package, string sha256, bool isFromPlainIndex)

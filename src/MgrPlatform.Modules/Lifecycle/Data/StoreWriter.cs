@@ -73,7 +73,7 @@ internal sealed class StoreWriter(HostEnvironment env)
     /// <summary>Whether something is being stored for the module that its next write must wait for.</summary>
     public bool IsBusy(string module) => _queues.GetValueOrDefault(module)?.Last.IsCompleted == false;
 
-    private static int SizeOf(string? value) => value is null ? 0 : Encoding.UTF8.GetByteCount(value);
+    public static int SizeOf(string? value) => value is null ? 0 : Encoding.UTF8.GetByteCount(value);
 
     private bool HasRecord(string module) => StoreTransaction.Records.NamesOf(env.Backend.Store, module).Any();
 
