@@ -53,7 +53,7 @@ export class Cluster {
    * the route's permission.
    */
   request(
-    method: string, path: string, body?: unknown, key?: { caller?: string; keyKind?: 'full' | 'read_only' | 'module' },
+    method: string, path: string, body?: unknown, key?: { caller?: string; keyKind?: 'full' | 'read_only' | 'module' | 'module_admin' },
   ): Promise<ClusterResponse>;
   /** Returns the value of a series or the sum of a histogram, or null if the series does not exist. */
   metric(name: string, labels?: Record<string, string | number>): Promise<number | null>;

@@ -47,7 +47,7 @@ public sealed class AccessTests
         Assert.Equal(64, created.Output.Length);
         Assert.Equal(-17, again.Code);
         Assert.DoesNotContain(created.Output, again.Status + listed.Output, StringComparison.Ordinal);
-        Assert.Matches("""^\{"ada":\{"created":"[0-9TZ:-]+"\}\}$""", listed.Output);
+        Assert.Matches("""^\{"ada":\{"created":"[0-9TZ:-]+","identity":"ada"\}\}$""", listed.Output);
         Assert.DoesNotContain(setup!.Store.Values, value => value.Contains(created.Output, StringComparison.Ordinal));
         Assert.DoesNotContain(rest.Host.Log, line => line.Message.Contains(created.Output, StringComparison.Ordinal));
     }

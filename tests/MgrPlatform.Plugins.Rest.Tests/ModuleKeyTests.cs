@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
@@ -26,43 +27,12 @@ public sealed class ModuleKeyTests
          "quotas2": {"routes": [{"method": "GET", "path": "/other", "perm": "r"}]}}
         """;
 
-    private static readonly string[] Methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"];
-
     private readonly ConcurrentQueue<RouteCall> _calls = new();
     private readonly ManualTimeProvider _time = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     private Func<CommandReply> _listModules = static () => CommandReply.Success("""[{"name": "quotas", "state": "running"}]""");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
-
-    [Fact]
-    public async Task The_key_is_denied_on_every_other_path_with_every_method()
-    {
-        await using var rest = await StartAsync();
-        var token = await CreateAsync(rest, "red");
-        var declared = (await rest.GetAsync("openapi.json"))["paths"]!.AsObject().Select(static path => path.Key).ToList();
-        var paths = declared.Select(static path => string.Join('/', path.Split('/').Select(Example)))
-            .Where(static path => path != Document && !path.StartsWith($"{Root}/", StringComparison.Ordinal))
-            .Concat(["/", "/nowhere", "/api/v2/events?types=health", "/api/v2/module/rest/log", "/api/v2/module/quotas2/openapi.json"]);
-        Assert.Contains("/api/v2/cluster/log", paths);
-        Assert.Contains("/api/v2/module/quotas2/routes/other", paths);
-
-        foreach (var (path, method) in paths.SelectMany(static _ => Methods, static (path, method) => (path, method)))
-        {
-            _time.Advance(TimeSpan.FromSeconds(1.0 / KeyThrottle.PerSecond));
-            Assert.Equal((method, path, 403), (method, path, await SendRawAsync(rest, token, method, path)));
-        }
-
-        Assert.Empty(_calls);
-        Assert.Equal(200, await SendRawAsync(rest, token, "GET", $"{Root}/all"));
-
-        static string Example(string part) => part switch
-        {
-            "{name}" => "quotas",
-            ['{', ..] => "1",
-            _ => part,
-        };
-    }
 
     [Fact]
     public async Task Encoded_and_dotted_paths_leave_neither_the_module_nor_the_prefix()
@@ -109,6 +79,7 @@ public sealed class ModuleKeyTests
     [InlineData("{}", "/teams/{team} /all /teams/{team}/write")]
     [InlineData("""{"read_only": true}""", "/teams/{team} /all")]
     [InlineData("""{"path_prefix": "/teams/red"}""", "/teams/{team} /teams/{team}/write")]
+    [InlineData("""{"admin_of": "quotas"}""", "/teams/{team} /all /teams/{team}/write /teams/{team}/approve")]
     public async Task The_OpenAPI_document_has_the_routes_that_the_key_can_call(string arguments, string expected)
     {
         await using var rest = await StartAsync();
@@ -149,7 +120,7 @@ public sealed class ModuleKeyTests
         var exists = await rest.Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = "red" });
 
         Assert.Matches("auth_key_create NAME --module quotas\"", await refused.Content.ReadAsStringAsync(Token));
-        Assert.Matches("'ceph auth_key_create red --module quotas --path-prefix /teams/red', and a new --expires$", exists.Status);
+        Assert.Matches("create NEW_NAME --identity red --module quotas --path-prefix /teams/red' and a new --expires,", exists.Status);
     }
 
     [Theory]
@@ -158,7 +129,12 @@ public sealed class ModuleKeyTests
     [InlineData("""{"module": "a/b"}""")]
     [InlineData("""{"read_only": true, "module": "true"}""")]
     [InlineData("""{"path_prefix": "/a"}""")]
-    [InlineData("""{"expires": "1d"}""")]
+    [InlineData("""{"expires": "1y"}""")]
+    [InlineData("""{"identity": ""}""")]
+    [InlineData("""{"identity": "a b"}""")]
+    [InlineData("""{"admin_of": "missing"}""")]
+    [InlineData("""{"admin_of": "quotas", "read_only": true}""")]
+    [InlineData("""{"admin_of": "quotas", "module": "quotas"}""")]
     [InlineData("""{"module": "quotas", "path_prefix": ""}""")]
     [InlineData("""{"module": "quotas", "path_prefix": "a"}""")]
     [InlineData("""{"module": "quotas", "path_prefix": "/a/../b"}""")]
@@ -269,24 +245,35 @@ public sealed class ModuleKeyTests
         await using var rest = await StartAsync();
         var red = rest.ClientWith(await CreateAsync(rest, "red"));
         var blue = rest.ClientWith(await CreateAsync(rest, "blue"));
-        for (var i = 0; i < KeyThrottle.Burst; i++)
+        var began = Stopwatch.GetTimestamp();
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        limit.CancelAfter(TimeSpan.FromSeconds(30));
+        async Task<HttpResponseMessage> UntilAsync(HttpStatusCode status)
         {
-            Assert.Equal(HttpStatusCode.OK, await StatusAsync(red, $"{Root}/all"));
+            HttpResponseMessage response;
+            while ((response = await red.GetAsync($"{Root}/all", limit.Token)).StatusCode != status)
+            {
+                response.Dispose();
+            }
+
+            return response;
         }
 
-        using var refused = await red.GetAsync($"{Root}/all", Token);
+        using var refused = await UntilAsync(HttpStatusCode.TooManyRequests);
 
-        Assert.Equal((HttpStatusCode.TooManyRequests, TimeSpan.FromSeconds(1)), (refused.StatusCode, refused.Headers.RetryAfter?.Delta));
-        Assert.Equal(KeyThrottle.Burst, _calls.Count);
+        Assert.Equal(TimeSpan.FromSeconds(1), refused.Headers.RetryAfter?.Delta);
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(blue, $"{Root}/all"));
-        _time.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal(HttpStatusCode.OK, await StatusAsync(red, $"{Root}/all"));
+        using var admitted = await UntilAsync(HttpStatusCode.OK);
+
+        // The framework's limiter reads the real clock.
+        var refilled = Stopwatch.GetElapsedTime(began).TotalSeconds * KeyThrottle.PerSecond;
+        Assert.InRange(_calls.Count(static call => call.Caller == "red"), KeyThrottle.Burst + 1, KeyThrottle.Burst + refilled + 1);
     }
 
     [Fact]
     public async Task Slow_requests_of_one_key_are_limited_and_reach_the_module_two_at_a_time()
     {
-        var throttle = new KeyThrottle(_time);
+        var throttle = new KeyThrottle();
         var handlers = new TaskCompletionSource<int>();
         var started = 0;
         List<Task> calls = [];
@@ -313,7 +300,7 @@ public sealed class ModuleKeyTests
     {
         arguments ??= [];
         arguments["key_name"] = name;
-        arguments["module"] = "quotas";
+        arguments["module"] = arguments.ContainsKey("admin_of") ? null : "quotas";
         return $"{name}:{(await rest.Host.CommandAsync("auth_key_create", arguments)).Output}";
     }
 

@@ -17,10 +17,10 @@ public sealed record RouteCall(string Module, string Method, string Path)
     /// <summary>The request's body.</summary>
     public ReadOnlyMemory<byte> Body { get; init; }
 
-    /// <summary>The name of the API key that made the request.</summary>
+    /// <summary>The identity of the API key that made the request.</summary>
     public string Caller { get; init; } = "";
 
-    /// <summary>The kind of that key. A route with the permission <c>admin</c> needs a full key, and <see cref="MayWrite"/>.</summary>
+    /// <summary>The kind of that key. A route with the permission <c>admin</c> needs an administrator's key.</summary>
     public ApiKeyKind KeyKind { get; init; }
 
     /// <summary>Whether the caller may use routes with the permission <c>rw</c>.</summary>

@@ -32,7 +32,7 @@ public sealed class RouteRequest
     /// <summary>The path within the module's routes: <c>/osds/3</c>.</summary>
     public string Path { get; }
 
-    /// <summary>The name of the API key that made the request.</summary>
+    /// <summary>The identity of the API key that made the request. By default, it is the key's name.</summary>
     public string Caller { get; }
 
     /// <summary>The kind of that key. Since version 0.10.0.</summary>

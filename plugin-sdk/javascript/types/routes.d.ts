@@ -15,7 +15,7 @@ export interface RouteRequest<S extends string = string> {
   /** The name of the client's API key. */
   readonly caller: string;
   /** The kind of that key, or `unknown` if it was not reported. Since version 0.10.0. */
-  readonly keyKind: 'full' | 'read_only' | 'module' | 'unknown';
+  readonly keyKind: 'full' | 'read_only' | 'module' | 'module_admin' | 'unknown';
   /** The client waits no longer than this. */
   readonly deadlineMs: number | undefined;
   /** Aborted when the response is no longer needed. */
@@ -70,7 +70,7 @@ export interface RouteCall {
   /** The default is this module's name. */
   caller?: string;
   /** Must be `full` for a route with the permission `admin`. */
-  keyKind?: 'full' | 'read_only' | 'module';
+  keyKind?: 'full' | 'read_only' | 'module' | 'module_admin';
   /** Must be true for a route with the permission `rw` or `admin`. */
   mayWrite?: boolean;
   /** In milliseconds. */

@@ -45,9 +45,9 @@ class Request:
         self.body: bytes = _body_of(params)
         """The body as bytes."""
         self.caller: str = params.get("caller") or ""
-        """The name of the API key."""
+        """The identity of the API key. By default, it is the name of the key."""
         self.key_kind: str = params.get("key_kind") or "unknown"
-        """The kind of that key: "full", "read_only", "module" or, if it was not reported, "unknown". Since version 0.10.0."""
+        """The kind of that key: "full", "read_only", "module", "module_admin" (needs mgrp 0.11.0) or, if not reported, "unknown"."""
 
     @property
     def text(self) -> str:
@@ -146,7 +146,7 @@ def call_route(module: str, method: str, path: str, *, query: Mapping[str, Seque
                key_kind: str | None = None) -> Response:
     """Call a route of another module, as `rest` does. Needs the capability "call_routes", and raises HostError on failure.
 
-    `path` is percent-encoded. A route with the permission "admin" needs `may_write` and `key_kind="full"`.
+    `path` is percent-encoded. A route with the permission "admin" needs `may_write` and the `key_kind` "full" or "module_admin".
     """
     return Response.from_wire(current().call_route({
         "module": module, "method": method.upper(), "path": path,

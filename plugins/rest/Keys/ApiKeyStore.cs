@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 
@@ -13,167 +10,153 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
 {
     public const int MaxNameLength = 64;
 
-    private const string FullPrefix = "keys/";
-
-    // Each kind of key has its own prefix, so that an older version cannot mistake it for a kind with more rights.
-    private const string ReadOnlyPrefix = "read-only-keys/";
-    private const string ModulePrefix = "module-keys/";
     private const int MaxKeys = 1000;
-    private const int MaxIterations = 1_000_000;
 
-    // An older version can create a key with the name of one that it does not see. The first kind in this list then hides the others.
-    private static readonly string[] Prefixes = [FullPrefix, ReadOnlyPrefix, ModulePrefix];
     private static readonly KeyHash DummyHash = KeyHash.Of("nobody");
 
-    private readonly byte[] _sessionKey = RandomNumberGenerator.GetBytes(32);
-
-    // By key name. Verifying costs milliseconds, so a verified key is recognized by its mark while its record stays the same.
-    private readonly ConcurrentDictionary<string, (string Mark, Caller Caller)> _verified = new(StringComparer.Ordinal);
+    // Verifying costs milliseconds, so a verified key is recognized by its mark while its record stays the same.
+    private readonly ConcurrentDictionary<KeyMark, Caller> _verified = new();
     private readonly ConcurrentDictionary<string, KeyThrottle> _throttles = new(StringComparer.Ordinal);
 
     public static bool IsName(string name) => name.Length is > 0 and <= MaxNameLength
         && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' or '@');
 
-    public static string Stamp(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
-
     public IEnumerable<string> Names() =>
-        Prefixes.SelectMany(prefix => store.WithPrefix(prefix)).Select(static pair => pair.Key.Split('/', 2)[1]).Distinct();
+        KeyRecord.Prefixes.SelectMany(prefix => store.WithPrefix(prefix)).Select(static pair => pair.Key.Split('/', 2)[1]).Distinct();
 
     /// <summary>The key's entry in <c>auth_key_list</c>.</summary>
-    public JsonObject Describe(string name)
-    {
-        var prefix = PrefixOf(name);
-        return Read(prefix, store.Get(prefix + name)) switch
-        {
-            null => new JsonObject { ["created"] = "", ["error"] = $"the record is damaged; run 'ceph auth_key_delete {name}'" },
-            { Scope: { } scope } key => scope.Describe(new JsonObject { ["created"] = key.Created, ["expired"] = HasExpired(scope) }),
-            var key when prefix == ReadOnlyPrefix => new JsonObject { ["created"] = key.Created, ["read_only"] = true },
-            var key => new JsonObject { ["created"] = key.Created },
-        };
-    }
+    public JsonObject Describe(string name) => Read(name, Find(name)) is { } key
+        ? key.Grant.Describe(key.Created, time)
+        : new JsonObject { ["created"] = "", ["error"] = $"the record is damaged; run 'ceph auth_key_delete {name}'" };
 
     /// <summary>Creates a key and returns it. Only its hash is stored, so it cannot be shown again.</summary>
-    public async Task<string> CreateAsync(string name, bool isReadOnly, KeyScope? scope, CancellationToken cancellationToken)
+    public async Task<string> CreateAsync(string name, KeyGrant grant, CancellationToken cancellationToken)
     {
-        if (!IsName(name))
-        {
-            throw new CommandException(
-                ErrorCode.Invalid, $"invalid key name '{name}'; use 1 to {MaxNameLength} letters, digits, '-', '_', '.' or '@'");
-        }
-
-        if (Exists(name))
+        RequireName("key name", name);
+        RequireName("identity", grant.Identity);
+        if (Find(name) is { } existing)
         {
             // Without the old key's flags, its replacement would be a full key.
-            var prefix = PrefixOf(name);
-            var old = Read(prefix, store.Get(prefix + name))?.Scope;
-            var flags = old?.ToFlags() ?? (prefix == ReadOnlyPrefix ? " --read-only" : "");
-            var expiry = old?.Expires is null ? "" : ", and a new --expires";
-            throw new CommandException(
-                ErrorCode.Exists,
-                $"key '{name}' already exists and cannot be shown again; "
-                    + $"to replace it, run 'ceph auth_key_delete {name}' and create it again"
-                    + (flags is "" ? "" : $" with 'ceph auth_key_create {name}{flags}'{expiry}"));
+            var advice = Read(name, existing)?.Grant is { } old
+                ? $"create another key with 'ceph auth_key_create NEW_NAME --identity {old.Identity}{old.Flags}'"
+                    + $"{(old.Expires is null ? "" : " and a new --expires")}, and then run 'ceph auth_key_delete {name}'"
+                : $"run 'ceph auth_key_delete {name}' and create it again";
+            throw new CommandException(ErrorCode.Exists, $"key '{name}' already exists and cannot be shown again; to replace it, {advice}");
         }
 
-        if (Names().Count() >= MaxKeys)
+        var names = Names().ToList();
+        if (names.Count >= MaxKeys)
         {
             throw new CommandException(
                 ErrorCode.TryAgain, $"the limit of {MaxKeys} API keys is reached; delete an unused key");
         }
 
-        var key = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
-        var hash = KeyHash.Of(key);
-        var record = new JsonObject
+        // An operator who expects a new key to inherit the restrictions would otherwise hand out a full key.
+        var others = names.Select(other => Read(other, Find(other))?.Grant).OfType<KeyGrant>()
+            .Where(other => other.Identity == grant.Identity).ToList();
+        if (grant.FindOmittedFlag(others) is { } flag)
         {
-            ["created"] = Stamp(time.GetUtcNow()),
-            ["salt"] = Convert.ToBase64String(hash.Salt),
-            ["hash"] = Convert.ToBase64String(hash.Hash),
-            ["iterations"] = hash.Iterations,
-        };
-        scope?.Write(record);
-        var unscoped = isReadOnly ? ReadOnlyPrefix : FullPrefix;
-        await store.SetAsync((scope is null ? unscoped : ModulePrefix) + name, record.ToJsonString(), cancellationToken);
+            throw new CommandException(
+                ErrorCode.Invalid,
+                $"every key of identity '{grant.Identity}' has {flag}, so a further one needs it too; for the same rights, "
+                    + $"run 'ceph auth_key_create {name} --identity {grant.Identity}{others[0].Flags}'");
+        }
+
+        var key = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
+        var (place, record) = new KeyRecord(KeyHash.Of(key), KeyRecord.Stamp(time.GetUtcNow())!, grant).Write(name);
+        await store.SetAsync(place, record, cancellationToken);
         return key;
     }
 
     public async Task<bool> DeleteAsync(string name, CancellationToken cancellationToken)
     {
-        if (!Exists(name))
+        if (Find(name) is null)
         {
             return false;
         }
 
         // Delete all kinds, the hidden ones first. Otherwise a key that was hidden would become valid.
-        foreach (var place in Enumerable.Reverse(Prefixes).Select(prefix => prefix + name).Where(place => store.Get(place) is not null))
+        foreach (var place in KeyRecord.Prefixes.Reverse().Select(prefix => prefix + name).Where(place => store.Get(place) is not null))
         {
             await store.RemoveAsync(place, cancellationToken);
         }
 
-        _verified.TryRemove(name, out _);
         _throttles.TryRemove(name, out _);
         return true;
     }
 
-    /// <summary>Identifies a name and a key without revealing them. It is cheap, and valid only in this process.</summary>
-    public string Mark(string name, string key) =>
-        Convert.ToHexString(HMACSHA256.HashData(_sessionKey, Encoding.UTF8.GetBytes($"{name}\0{key}")));
-
-    /// <summary>The caller, if the key with this mark has been verified before and is still valid.</summary>
-    public Caller? FindVerified(string name, string mark) =>
-        _verified.TryGetValue(name, out var known) && known.Mark == mark && known.Caller.IsValid() ? known.Caller : null;
+    /// <summary>The caller, if the key with this mark has been verified before and is still valid. Every request calls it.</summary>
+    public Caller? FindVerified(KeyMark mark) => _verified.TryGetValue(mark, out var caller) && caller.IsValid() ? caller : null;
 
     /// <summary>The caller, or null if the key is wrong or has expired. An unknown name takes as long as a wrong key.</summary>
-    public Caller? Verify(string name, string key)
+    public Caller? Verify(string name, string key, KeyMark mark)
     {
-        var prefix = PrefixOf(name);
-        var record = store.Get(prefix + name);
-        var stored = Read(prefix, record);
+        var found = Find(name);
+        var stored = Read(name, found);
         var matches = (stored?.Hash ?? DummyHash).Matches(key);
         if (stored is null || !matches)
         {
             return null;
         }
 
-        bool IsValid() => PrefixOf(name) == prefix && store.Get(prefix + name) == record && !HasExpired(stored.Scope);
-        var caller = new Caller(name, IsReadOnly: prefix != FullPrefix, IsValid)
+        var grant = stored.Grant;
+        object? unchangedIn = null;
+        bool IsValid()
         {
-            Scope = stored.Scope,
-            Throttle = stored.Scope is null ? null : _throttles.GetOrAdd(name, _ => new KeyThrottle(time)),
+            // The store returns the same immutable object until something in it changes, so most requests need no lookup.
+            var pairs = store.All;
+            if (!ReferenceEquals(pairs, unchangedIn))
+            {
+                if (Find(name, pairs) != found)
+                {
+                    return false;
+                }
+
+                unchangedIn = pairs;
+            }
+
+            return !grant.HasExpired(time);
+        }
+
+        foreach (var revoked in _verified.Where(static known => !known.Value.IsValid()))
+        {
+            _verified.TryRemove(revoked);
+        }
+
+        _verified[mark] = new Caller(name, IsReadOnly: grant.IsReadOnly || grant.Scope is not null, IsValid)
+        {
+            Identity = grant.Identity,
+            Scope = grant.Scope,
+            Throttle = grant.Scope is null ? null : _throttles.GetOrAdd(name, static _ => new KeyThrottle()),
         };
-        _verified[name] = (Mark(name, key), caller);
-        return caller.IsValid() ? caller : null;
+        return FindVerified(mark);
     }
 
-    /// <returns>Null if the record is missing or damaged.</returns>
-    private static StoredKey? Read(string prefix, string? record)
+    private static void RequireName(string what, string name)
     {
-        if (record is null)
+        if (!IsName(name))
         {
-            return null;
-        }
-
-        try
-        {
-            var json = JsonElement.Parse(record);
-            var hash = new KeyHash(
-                json.GetProperty("salt").GetBytesFromBase64(),
-                json.GetProperty("hash").GetBytesFromBase64(),
-                json.GetProperty("iterations").GetInt32());
-            var scope = prefix == ModulePrefix ? KeyScope.Read(json) : null;
-            return hash.Iterations is > 0 and <= MaxIterations ? new StoredKey(hash, json.Text("created"), scope) : null;
-        }
-        catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
-        {
-            return null;
+            throw new CommandException(
+                ErrorCode.Invalid, $"invalid {what} '{name}'; use 1 to {MaxNameLength} letters, digits, '-', '_', '.' or '@'");
         }
     }
 
-    /// <summary>The prefix of the record that counts for this name. For an unknown name, no record has it.</summary>
-    private string PrefixOf(string name) => Array.Find(Prefixes, prefix => store.Get(prefix + name) is not null) ?? ModulePrefix;
+    private static KeyRecord? Read(string name, (string Prefix, string Record)? found) =>
+        found is var (prefix, record) ? KeyRecord.Read(prefix, name, record) : null;
 
-    private bool Exists(string name) => store.Get(PrefixOf(name) + name) is not null;
+    /// <summary>The record that counts for this name, or null.</summary>
+    private static (string Prefix, string Record)? Find(string name, IReadOnlyDictionary<string, string> pairs)
+    {
+        foreach (var prefix in KeyRecord.Prefixes)
+        {
+            if (pairs.TryGetValue(prefix + name, out var record))
+            {
+                return (prefix, record);
+            }
+        }
 
-    private bool HasExpired(KeyScope? scope) => scope?.Expires is { } expires && expires <= time.GetUtcNow();
+        return null;
+    }
 
-    private sealed record StoredKey(KeyHash Hash, string Created, KeyScope? Scope);
+    private (string Prefix, string Record)? Find(string name) => Find(name, store.All);
 }

@@ -5,11 +5,14 @@ using Microsoft.AspNetCore.Http.Features;
 namespace MgrPlatform.Plugins.Rest.Keys;
 
 /// <summary>The key that authenticated a request.</summary>
-/// <param name="Name">Empty when authentication is disabled.</param>
+/// <param name="Name">The key's name. Empty when authentication is disabled.</param>
 /// <param name="IsReadOnly">True for every key but a full one, so that no check for a full key passes a module's key.</param>
 /// <param name="IsValid">False once the key is deleted or expired or, for a caller without a key, once authentication is enabled.</param>
 internal sealed record Caller(string Name, bool IsReadOnly, Func<bool> IsValid)
 {
+    /// <summary>The caller that modules see. It stays the same when its key is replaced by one with another name.</summary>
+    public string Identity { get; init; } = Name;
+
     /// <summary>Null unless the key is for one module.</summary>
     public KeyScope? Scope { get; init; }
 
@@ -18,6 +21,7 @@ internal sealed record Caller(string Name, bool IsReadOnly, Func<bool> IsValid)
 
     public ApiKeyKind Kind => this switch
     {
+        { Scope.IsAdmin: true } => ApiKeyKind.ModuleAdmin,
         { Scope: not null } => ApiKeyKind.Module,
         { IsReadOnly: true } => ApiKeyKind.ReadOnly,
         _ => ApiKeyKind.Full,

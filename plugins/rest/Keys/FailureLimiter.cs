@@ -21,8 +21,7 @@ internal sealed partial class FailureLimiter(TimeProvider time, ILogger log)
     private (int Lines, DateTimeOffset Until) _logged;
 
     /// <summary>Whether these very credentials have just failed, so that they need not be verified again.</summary>
-    /// <param name="mark">Identifies name and key without revealing them.</param>
-    public bool HasFailed(IPAddress address, string mark)
+    public bool HasFailed(IPAddress address, KeyMark mark)
     {
         lock (_gate)
         {
@@ -46,7 +45,7 @@ internal sealed partial class FailureLimiter(TimeProvider time, ILogger log)
         }
     }
 
-    public void Failed(IPAddress address, string name, string mark)
+    public void Failed(IPAddress address, string name, KeyMark mark)
     {
         lock (_gate)
         {
@@ -89,5 +88,5 @@ internal sealed partial class FailureLimiter(TimeProvider time, ILogger log)
     [GeneratedRegex("[0-9a-fA-F]{16}")]
     private static partial Regex PartOfKey();
 
-    private sealed record Failures(DateTimeOffset Until, Dictionary<string, string> NamesByMark);
+    private sealed record Failures(DateTimeOffset Until, Dictionary<KeyMark, string> NamesByMark);
 }

@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Text;
+using System.Text.Unicode;
 using MgrPlatform.Plugins.Rest.Modules;
+using MgrPlatform.Plugins.Rest.Routes;
 using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Keys;
@@ -35,10 +37,7 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         caller.Throttle?.Admit(context);
         if (caller.Scope is { } scope && !scope.AllowsTarget(RouteProxy.TargetOf(context)))
         {
-            throw new ProblemException(
-                StatusCodes.Status403Forbidden,
-                $"key '{caller.Name}' may use only the paths below {RouteProxy.RootOf(scope.Module)}{scope.PathPrefix}, "
-                    + $"which {RouteProxy.DocumentOf(scope.Module)} describes");
+            throw new ProblemException(StatusCodes.Status403Forbidden, DescribeScope(caller.Name, scope, RouteProxy.TargetOf(context)));
         }
 
         var isRead = HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method);
@@ -58,27 +57,34 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         ? site is not ("same-origin" or "none")
         : request.Headers.Origin is [var origin, ..] && origin != $"{request.Scheme}://{request.Host}";
 
-    private static (string Name, string Key) Credentials(HttpRequest request)
+    /// <summary>Writes <c>NAME:KEY</c> as UTF-8. Every request passes here, so it allocates nothing.</summary>
+    /// <returns>The length; 0 if the credentials are too long or are not valid base64.</returns>
+    private static int ReadCredentials(IHeaderDictionary headers, Span<byte> bytes)
     {
-        var name = request.Headers["X-Username"].ToString();
-        return request.Headers.Authorization.ToString().Split(' ', 2, StringSplitOptions.TrimEntries) switch
+        const string Bearer = "Bearer ";
+        const string Basic = "Basic ";
+        int length;
+        var authorization = headers.Authorization.ToString().AsSpan();
+        if (authorization.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase))
         {
-            [var scheme, var token] when scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase) => Split(token),
+            return Encoding.UTF8.TryGetBytes(authorization[Bearer.Length..].Trim(), bytes, out length) ? length : 0;
+        }
 
-            // Next to the key headers, basic credentials are those of a proxy.
-            [var scheme, var token] when scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) && name.Length == 0 =>
-                Split(FromBase64(token)),
-            _ => (name, request.Headers["X-Apikey"].ToString()),
-        };
+        // Next to the key headers, basic credentials are those of a proxy.
+        var name = headers["X-Username"].ToString();
+        if (name.Length == 0 && authorization.StartsWith(Basic, StringComparison.OrdinalIgnoreCase))
+        {
+            return Convert.TryFromBase64Chars(authorization[Basic.Length..], bytes, out length) ? length : 0;
+        }
+
+        return Utf8.TryWrite(bytes, CultureInfo.InvariantCulture, $"{name}:{headers["X-Apikey"].ToString()}", out length) ? length : 0;
     }
 
-    private static (string Name, string Key) Split(string token) => token.Split(':', 2) is [var name, var key] ? (name, key) : (token, "");
-
-    private static string FromBase64(string text)
-    {
-        Span<byte> bytes = stackalloc byte[MaxCredentialLength];
-        return Convert.TryFromBase64String(text, bytes, out var length) ? Encoding.UTF8.GetString(bytes[..length]) : "";
-    }
+    /// <summary>The console asks for the session when a user logs in, and shows this message as it is.</summary>
+    private static string DescribeScope(string name, KeyScope scope, string target) => target == RouteScope.Root + "/session"
+        ? $"This key is only for the API of module '{scope.Module}'. The console needs a full or a read-only key."
+        : $"key '{name}' may use only the paths below {RouteProxy.RootOf(scope.Module)}{scope.PathPrefix}, "
+            + $"which {RouteProxy.DocumentOf(scope.Module)} describes";
 
     /// <summary>A web page whose DNS name resolves to this server counts as same-origin (DNS rebinding), so check the name.</summary>
     private Caller Anonymous(HttpRequest request)
@@ -98,18 +104,20 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
 
     private Caller Identify(HttpContext context)
     {
-        var (name, key) = Credentials(context.Request);
+        Span<byte> buffer = stackalloc byte[MaxCredentialLength];
+        var credentials = buffer[..ReadCredentials(context.Request.Headers, buffer)];
+        var mark = KeyMark.Of(credentials);
+        return keys.FindVerified(mark) ?? Verify(context, Encoding.UTF8.GetString(credentials).Split(':', 2), mark);
+    }
+
+    private Caller Verify(HttpContext context, string[] credentials, KeyMark mark)
+    {
+        var (name, key) = (credentials[0], credentials.ElementAtOrDefault(1) ?? "");
 
         // A request without any key is a mistake, not a guess.
-        if (name.Length == 0 || name.Length + key.Length > MaxCredentialLength)
+        if (name.Length == 0)
         {
             throw Unauthorized(context, KeyAdvice(context));
-        }
-
-        var mark = keys.Mark(name, key);
-        if (keys.FindVerified(name, mark) is { } verified)
-        {
-            return verified;
         }
 
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
@@ -125,7 +133,7 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
                 StatusCodes.Status429TooManyRequests, "too many invalid API keys from this address; check the key and retry in a minute");
         }
 
-        if (keys.Verify(name, key) is { } caller)
+        if (keys.Verify(name, key, mark) is { } caller)
         {
             return caller;
         }

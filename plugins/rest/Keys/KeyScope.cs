@@ -1,6 +1,4 @@
-using System.Globalization;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Plugins.Rest.Modules;
 using MgrPlatform.PluginSdk;
@@ -9,21 +7,25 @@ namespace MgrPlatform.Plugins.Rest.Keys;
 
 /// <summary>What a key for one module may use. Everything else is denied.</summary>
 /// <param name="PathPrefix">Whole segments below the module's routes, without a trailing slash. Empty for all routes.</param>
-/// <param name="Expires">Null if the key does not expire.</param>
-internal sealed partial record KeyScope(string Module, string PathPrefix, bool IsReadOnly, DateTimeOffset? Expires)
+/// <param name="IsAdmin">Whether the key may also call the module's routes for administrators.</param>
+internal sealed partial record KeyScope(string Module, string PathPrefix, bool IsReadOnly, bool IsAdmin)
 {
-    private const int Format = 1;
-    private const int MaxDays = 3650;
+    private readonly string _root = RouteProxy.RootOf(Module);
+    private readonly string _document = RouteProxy.DocumentOf(Module);
 
     /// <summary>Checks the arguments of <c>auth_key_create</c>.</summary>
     /// <returns>Null if the key is not for a module.</returns>
-    public static KeyScope? FromArguments(string? module, string? pathPrefix, bool isReadOnly, string? expires, DateTimeOffset now)
+    public static KeyScope? FromArguments(string? module, string? adminOf, string? pathPrefix, bool isReadOnly)
     {
+        if (adminOf is not null && (module is not null || isReadOnly))
+        {
+            throw Invalid("--admin-of names the module and allows changes; omit --module and --read-only");
+        }
+
+        module ??= adminOf;
         if (module is null)
         {
-            return pathPrefix is null && expires is null
-                ? null
-                : throw Invalid("--path-prefix and --expires apply only to a key for one module; add --module MODULE");
+            return pathPrefix is null ? null : throw Invalid("--path-prefix applies only to a key for one module; add --module MODULE");
         }
 
         // Ceph's parser gives the second word of '--read-only true' to the next positional argument.
@@ -47,7 +49,7 @@ internal sealed partial record KeyScope(string Module, string PathPrefix, bool I
             throw Invalid($"invalid path prefix '{pathPrefix}'; omit {RouteProxy.RootOf(module)}, and write it like /teams/red");
         }
 
-        return new KeyScope(module, pathPrefix?.TrimEnd('/') ?? "", isReadOnly, expires is null ? null : now + ParseDuration(expires));
+        return new KeyScope(module, pathPrefix?.TrimEnd('/') ?? "", isReadOnly, IsAdmin: adminOf is not null);
     }
 
     /// <summary>The module whose routes or OpenAPI document this path names; null for any other path.</summary>
@@ -80,79 +82,39 @@ internal sealed partial record KeyScope(string Module, string PathPrefix, bool I
     }
 
     /// <summary>The flags of <c>auth_key_create</c> for a key with the same rights.</summary>
-    public string ToFlags() =>
-        $" --module {Module}{(PathPrefix is "" ? "" : $" --path-prefix {PathPrefix}")}{(IsReadOnly ? " --read-only" : "")}";
-
-    /// <exception cref="FormatException">The record has a later format, which may have restrictions that this version lacks.</exception>
-    public static KeyScope Read(JsonElement record)
-    {
-        string Text(string name) => record.GetProperty(name).GetString() ?? throw new FormatException($"'{name}' is null");
-        if (record.GetProperty("format").GetInt32() != Format)
-        {
-            throw new FormatException("unknown format");
-        }
-
-        var expires = record.GetProperty("expires");
-        return new KeyScope(
-            Text("module"),
-            Text("path_prefix"),
-            record.GetProperty("read_only").GetBoolean(),
-            expires.ValueKind == JsonValueKind.Null ? null : expires.GetDateTimeOffset());
-    }
-
-    /// <summary>Adds the members that <see cref="Read"/> needs.</summary>
-    public void Write(JsonObject record) => Describe(record)["format"] = Format;
-
-    /// <summary>Adds the restrictions to a key's entry, and returns it.</summary>
-    public JsonObject Describe(JsonObject entry)
-    {
-        entry["module"] = Module;
-        entry["path_prefix"] = PathPrefix;
-        entry["read_only"] = IsReadOnly;
-        entry["expires"] = Expires is { } expires ? ApiKeyStore.Stamp(expires) : null;
-        return entry;
-    }
+    public string ToFlags() => $" {(IsAdmin ? "--admin-of" : "--module")} {Module}"
+        + $"{(PathPrefix is "" ? "" : $" --path-prefix {PathPrefix}")}{(IsReadOnly ? " --read-only" : "")}";
 
     /// <summary>Judges the target as the client has sent it, because that is what the module gets.</summary>
     /// <param name="target">The percent-encoded path, without the query.</param>
     public bool AllowsTarget(string target)
     {
-        if (target == RouteProxy.DocumentOf(Module))
+        if (!IsAtOrBelow(target, _root))
         {
-            return true;
+            return target == _document;
         }
 
-        var root = RouteProxy.RootOf(Module);
-        return $"{target}/".StartsWith($"{root}/", StringComparison.Ordinal)
-            && !RouteHeaderRules.HasDotSegment(target)
-            && BeginsWithPrefix(target[root.Length..], static (given, wanted) => Uri.UnescapeDataString(given) == wanted);
+        // Most paths have nothing to decode and no dot, and are checked without an allocation.
+        return target.AsSpan().ContainsAny('%', '.')
+            ? !RouteHeaderRules.HasDotSegment(target)
+                && BeginsWithPrefix(target[_root.Length..], static (given, wanted) => Uri.UnescapeDataString(given) == wanted)
+            : IsAtOrBelow(target.AsSpan(_root.Length), PathPrefix);
     }
 
     /// <summary>Whether the key can call the route, with at least some values of its parameters.</summary>
     public bool Allows(ModuleFeatures.Route route) =>
         route.Module == Module
-        && (route.Permission == "r" || (route.Permission == "rw" && !IsReadOnly))
+        && (route.Permission == "r" || (!IsReadOnly && (route.Permission == "rw" || IsAdmin)))
         && BeginsWithPrefix(route.Path, static (declared, wanted) => declared.StartsWith('{') || declared == wanted);
+
+    private static bool IsAtOrBelow(ReadOnlySpan<char> path, string parent) =>
+        path.StartsWith(parent, StringComparison.Ordinal) && path[parent.Length..] is [] or ['/', ..];
 
     private bool BeginsWithPrefix(string path, Func<string, string, bool> matches)
     {
         var given = path.Split('/');
         var wanted = PathPrefix.Split('/');
         return given.Length >= wanted.Length && given.Zip(wanted, matches).All(static isMatch => isMatch);
-    }
-
-    private static TimeSpan ParseDuration(string text)
-    {
-        var seconds = !DurationPattern().IsMatch(text) ? 0 : long.Parse(text[..^1], CultureInfo.InvariantCulture) * text[^1] switch
-        {
-            's' => 1,
-            'm' => TimeSpan.SecondsPerMinute,
-            'h' => TimeSpan.SecondsPerHour,
-            _ => TimeSpan.SecondsPerDay,
-        };
-        return seconds is > 0 and <= MaxDays * TimeSpan.SecondsPerDay
-            ? TimeSpan.FromSeconds(seconds)
-            : throw Invalid($"invalid expiry '{text}'; use a duration such as 30m, 12h or 90d, of at most {MaxDays}d");
     }
 
     private static CommandException Invalid(string message) => new(ErrorCode.Invalid, message);
@@ -162,7 +124,4 @@ internal sealed partial record KeyScope(string Module, string PathPrefix, bool I
 
     [GeneratedRegex(@"^(?=.{1,256}\z)(?:/(?!\.\.?(?:/|\z))[A-Za-z0-9._~@-]+)*/?\z")]
     private static partial Regex PrefixPattern();
-
-    [GeneratedRegex(@"^[0-9]{1,9}[smhd]\z")]
-    private static partial Regex DurationPattern();
 }

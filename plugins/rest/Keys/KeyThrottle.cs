@@ -1,10 +1,11 @@
+using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Keys;
 
 /// <summary>Limits the requests of one key for a module, so that it cannot starve other keys or the module's commands.</summary>
-#pragma warning disable CA1001 // A SemaphoreSlim whose wait handle is never used holds no resources.
-internal sealed class KeyThrottle(TimeProvider time)
+#pragma warning disable CA1001 // Limiters without a timer hold no resources.
+internal sealed class KeyThrottle
 #pragma warning restore CA1001
 {
     public const int PerSecond = 50;
@@ -14,57 +15,37 @@ internal sealed class KeyThrottle(TimeProvider time)
     // Routes share the module's queue with its commands. The key's other requests wait here, where they delay no other caller.
     public const int MaxInModule = 2;
 
-    private readonly Lock _gate = new();
-    private readonly SemaphoreSlim _turns = new(MaxInModule);
-    private double _allowance = Burst;
-    private long _refilled = time.GetTimestamp();
-    private int _inProgress;
+    private readonly ConcurrencyLimiter _inProgress = new(new() { PermitLimit = MaxInProgress });
+    private readonly ConcurrencyLimiter _turns = new(new() { PermitLimit = MaxInModule, QueueLimit = int.MaxValue });
+
+    // Requests refill the bucket, so that an idle key needs no timer.
+    private readonly TokenBucketRateLimiter _rate = new(new()
+    {
+        TokenLimit = Burst, TokensPerPeriod = 1, ReplenishmentPeriod = TimeSpan.FromSeconds(1) / PerSecond, AutoReplenishment = false,
+    });
 
     /// <summary>Counts the request until its response is complete.</summary>
     /// <exception cref="ProblemException">429: the key has exceeded a limit.</exception>
     public void Admit(HttpContext context)
     {
-        lock (_gate)
+        _rate.TryReplenish();
+        var place = _inProgress.AttemptAcquire();
+        if (!place.IsAcquired || !_rate.AttemptAcquire().IsAcquired)
         {
-            var now = time.GetTimestamp();
-            _allowance = Math.Min(Burst, _allowance + (time.GetElapsedTime(_refilled, now).TotalSeconds * PerSecond));
-            _refilled = now;
-            if (_allowance < 1 || _inProgress >= MaxInProgress)
-            {
-                context.Response.Headers.RetryAfter = "1";
-                throw new ProblemException(
-                    StatusCodes.Status429TooManyRequests,
-                    $"a key for a module may send {PerSecond} requests per second, and {MaxInProgress} at a time; retry later");
-            }
-
-            _allowance--;
-            _inProgress++;
+            place.Dispose();
+            context.Response.Headers.RetryAfter = "1";
+            throw new ProblemException(
+                StatusCodes.Status429TooManyRequests,
+                $"a key for a module may send {PerSecond} requests per second, and {MaxInProgress} at a time; retry later");
         }
 
-        context.Response.OnCompleted(LeaveAsync);
+        context.Response.RegisterForDispose(place);
     }
 
     /// <summary>Makes a call to the module when it is this request's turn.</summary>
     public async Task<T> InTurnAsync<T>(Func<Task<T>> call, CancellationToken cancellationToken)
     {
-        await _turns.WaitAsync(cancellationToken);
-        try
-        {
-            return await call();
-        }
-        finally
-        {
-            _turns.Release();
-        }
-    }
-
-    private Task LeaveAsync()
-    {
-        lock (_gate)
-        {
-            _inProgress--;
-        }
-
-        return Task.CompletedTask;
+        using var turn = await _turns.AcquireAsync(1, cancellationToken);
+        return await call();
     }
 }

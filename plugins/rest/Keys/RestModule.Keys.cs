@@ -35,16 +35,23 @@ public sealed partial class RestModule
         CancellationToken cancellationToken,
         [Argument(Description = "Allow only requests that change nothing", Example = "true")] bool readOnly = false,
         [Argument(Description = "Allow only the routes of this module", Example = "quotas")] string? module = null,
-        [Argument(Description = "With --module: allow only the routes below this path", Example = "/teams/red")] string? pathPrefix = null,
-        [Argument(Description = "With --module: how long the key is valid", Example = "90d")] string? expires = null)
+        [Argument(Description = "With --module or --admin-of: allow only the routes below this path, such as /teams/red")]
+        string? pathPrefix = null,
+        [Argument(Description = "How long the key is valid", Example = "90d")] string? expires = null,
+        [Argument(Description = "The caller that modules see, which several keys can share; by default the key's name", Example = "ops")]
+        string? identity = null,
+        [Argument(Description = "Allow only the routes of this module, including those for administrators", Example = "quotas")]
+        string? adminOf = null)
     {
-        var scope = KeyScope.FromArguments(module, pathPrefix, readOnly, expires, Host.Time.GetUtcNow());
+        var scope = KeyScope.FromArguments(module, adminOf, pathPrefix, readOnly);
+        var grant = new KeyGrant(
+            identity ?? keyName, readOnly, scope, expires is null ? null : Host.Time.GetUtcNow() + KeyGrant.ParseDuration(expires));
         if (scope is not null)
         {
             await scope.RequireModuleAsync(new ClusterView(Host), cancellationToken);
         }
 
-        return await Keys.CreateAsync(keyName, readOnly, scope, cancellationToken);
+        return await Keys.CreateAsync(keyName, grant, cancellationToken);
     }
 
     /// <summary>Deletes a key.</summary>
@@ -57,7 +64,7 @@ public sealed partial class RestModule
         return CommandReply.Success("", existed ? $"deleted key '{keyName}'" : $"key '{keyName}' does not exist");
     }
 
-    /// <summary>Lists the names and creation dates of the keys.</summary>
-    [ModuleCommand("auth_key_list", Description = "List the names and creation dates of the API keys")]
+    /// <summary>Lists the keys, without their hashes.</summary>
+    [ModuleCommand("auth_key_list", Description = "List the API keys with their identities and restrictions")]
     public JsonObject ListKeys() => new(Keys.Names().Select(name => KeyValuePair.Create<string, JsonNode?>(name, Keys.Describe(name))));
 }

@@ -167,7 +167,7 @@ internal sealed class RouteProxy(ModuleHost host)
             Query = request.Query.ToDictionary(static pair => pair.Key, static pair => pair.Value.OfType<string>().ToArray()),
             Headers = RouteHeaders.OfRequest(request),
             Body = body.GetBuffer().AsMemory(0, (int)body.Length),
-            Caller = Caller.Of(context).Name,
+            Caller = Caller.Of(context).Identity,
             KeyKind = Caller.Of(context).Kind,
         };
     }

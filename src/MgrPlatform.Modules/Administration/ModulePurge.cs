@@ -145,7 +145,7 @@ internal sealed class ModulePurge(
             ? $", and {UnfinishedJobs.Describe(unfinished)} without any clean-up"
             : "";
         var copies = StoreCopyRecord.Of(backend.Store, module).Copies.Length > 0 ? ", with the copies of its store" : "";
-        var apiKeys = ModuleApiKeys.NamesOf(backend.Store, module) is [_, ..] names ? $", its {names.Count} API key(s)" : "";
+        var apiKeys = ModuleApiKeys.PlacesOf(backend.Store, module) is [_, ..] places ? $", its {places.Count} API key(s)" : "";
         return $"{options} option(s) and {NamesOf(module, backend.Store).Count()} key(s) of module '{module}'{copies}{apiKeys}"
             + $", the files in its data directory{jobs}";
     }

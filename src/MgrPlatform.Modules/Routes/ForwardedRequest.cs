@@ -13,7 +13,6 @@ internal sealed class ForwardedRequest
 {
     public const int MaxBodySize = 8 << 20;
 
-    private const string FullKey = "full";
     private const int MaxPathLength = 8192;
 
     /// <summary>A module must not learn the keys of its callers.</summary>
@@ -31,9 +30,10 @@ internal sealed class ForwardedRequest
         Path = Text(parameters, "path");
         Caller = Line(OptionalText(parameters, "caller") ?? "");
         KeyKind = OptionalText(parameters, "key_kind");
-        if (KeyKind is not (null or FullKey or "read_only" or "module"))
+        if (KeyKind is not (null or "full" or "read_only" or "module" or "module_admin"))
         {
-            throw new ModuleCallException(-Errno.Invalid, $"the kind of key is '{Line(KeyKind)}'; use full, read_only or module");
+            throw new ModuleCallException(
+                -Errno.Invalid, $"the kind of key is '{Line(KeyKind)}'; use full, read_only, module or module_admin");
         }
 
         MayWrite = Flag(parameters, "may_write");
@@ -64,13 +64,13 @@ internal sealed class ForwardedRequest
     /// <summary>Percent-encoded.</summary>
     public string Path { get; }
 
-    /// <summary>The name of the client's API key.</summary>
+    /// <summary>The identity of the client's API key.</summary>
     public string Caller { get; }
 
     /// <summary>Null if the forwarding module does not report it.</summary>
     public string? KeyKind { get; }
 
-    public bool HasFullKey => KeyKind == FullKey;
+    public bool IsFromAdmin => KeyKind is "full" or "module_admin";
 
     public bool MayWrite { get; }
 

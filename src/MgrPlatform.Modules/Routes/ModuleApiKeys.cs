@@ -9,20 +9,21 @@ namespace MgrPlatform.Modules.Routes;
 /// </summary>
 internal static class ModuleApiKeys
 {
-    private static readonly string Prefix = StoreKey.Of(RouteUrls.Server, "module-keys/");
+    private static readonly string[] Prefixes = [StoreKey.Of(RouteUrls.Server, "module-keys/"), StoreKey.Of(RouteUrls.Server, "keys-v2/")];
 
-    public static List<string> NamesOf(KeySnapshot store, string module) =>
-        [.. store.Below(Prefix).Where(key => ModuleOf(key.Value) == module).Select(static key => key.Key)];
+    /// <summary>Where the module's API keys are in the cluster's store.</summary>
+    public static List<string> PlacesOf(KeySnapshot store, string module) =>
+        [.. from prefix in Prefixes from key in store.Below(prefix) where ModuleOf(key.Value) == module select prefix + key.Key];
 
     public static async Task RevokeAsync(IClusterStore store, string module, CancellationToken cancellationToken)
     {
-        foreach (var name in NamesOf(store.Store, module))
+        foreach (var place in PlacesOf(store.Store, module))
         {
-            await store.SetStoreAsync(Prefix + name, null, cancellationToken);
+            await store.SetStoreAsync(place, null, cancellationToken);
         }
     }
 
-    /// <returns>Null for a damaged record, which <c>rest</c> refuses.</returns>
+    /// <returns>Null for a key that is not for one module, and for a damaged record, which <c>rest</c> refuses.</returns>
     private static string? ModuleOf(string record)
     {
         try

@@ -89,9 +89,11 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
         var subject = $"the route '{route.Name}' of module '{request.Module}'";
 
         // Not EACCES, which invites the sender to repeat the call with write permission.
-        if (route.Permission == RouteDeclaration.Admin && !request.HasFullKey)
+        if (route.Permission == RouteDeclaration.Admin && !request.IsFromAdmin)
         {
-            throw new ModuleCallException(-Errno.PermissionDenied, $"{subject} is only for administrators; it requires a full API key");
+            throw new ModuleCallException(
+                -Errno.PermissionDenied,
+                $"{subject} is only for administrators; it requires a full API key, or one created with --admin-of {request.Module}");
         }
 
         if (!request.MayWrite)

@@ -7,7 +7,7 @@ namespace MgrPlatform.PluginSdk.Hosting;
 internal static class RouteJson
 {
     private static readonly (ApiKeyKind Kind, string Name)[] KeyKinds =
-        [(ApiKeyKind.Full, "full"), (ApiKeyKind.ReadOnly, "read_only"), (ApiKeyKind.Module, "module")];
+        [(ApiKeyKind.Full, "full"), (ApiKeyKind.ReadOnly, "read_only"), (ApiKeyKind.Module, "module"), (ApiKeyKind.ModuleAdmin, "module_admin")];
 
     public static JsonObject Of(RouteCall call)
     {

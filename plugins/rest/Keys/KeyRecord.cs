@@ -1,0 +1,109 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace MgrPlatform.Plugins.Rest.Keys;
+
+/// <summary>
+/// An API key as it is stored. A key goes under the oldest prefix whose readers enforce all its limits. It therefore keeps working on an
+/// older manager if it can, and that manager never mistakes it for a key with more rights or with another identity.
+/// </summary>
+internal sealed record KeyRecord(KeyHash Hash, string Created, KeyGrant Grant)
+{
+    private const string FullPrefix = "keys/";
+    private const string ReadOnlyPrefix = "read-only-keys/";
+    private const string ModulePrefix = "module-keys/"; // Format 1, since 0.10.0.
+    private const string GeneralPrefix = "keys-v2/"; // Format 2, since 0.11.0.
+    private const int MaxIterations = 1_000_000;
+
+    /// <summary>An older version can create a key with the name of one that it does not see. The first one then hides the others.</summary>
+    public static IReadOnlyList<string> Prefixes { get; } = [FullPrefix, ReadOnlyPrefix, ModulePrefix, GeneralPrefix];
+
+    public static string? Stamp(DateTimeOffset? time) =>
+        time?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    /// <returns>Null if the record is damaged, or has a later format, which may have restrictions that this version lacks.</returns>
+    public static KeyRecord? Read(string prefix, string name, string record)
+    {
+        try
+        {
+            var json = JsonElement.Parse(record);
+            var hash = new KeyHash(
+                json.GetProperty("salt").GetBytesFromBase64(),
+                json.GetProperty("hash").GetBytesFromBase64(),
+                json.GetProperty("iterations").GetInt32());
+            return hash.Iterations is > 0 and <= MaxIterations && ReadGrant(prefix, name, json) is { } grant
+                ? new KeyRecord(hash, json.Text("created"), grant)
+                : null;
+        }
+        catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The key and the value in the module's store.</summary>
+    public (string Place, string Record) Write(string name)
+    {
+        var prefix = Grant switch
+        {
+            _ when Grant.Identity != name => GeneralPrefix,
+            { Scope.IsAdmin: false } => ModulePrefix,
+            { Scope: null, Expires: null } => Grant.IsReadOnly ? ReadOnlyPrefix : FullPrefix,
+            _ => GeneralPrefix,
+        };
+        var record = new JsonObject
+        {
+            ["created"] = Created,
+            ["salt"] = Convert.ToBase64String(Hash.Salt),
+            ["hash"] = Convert.ToBase64String(Hash.Hash),
+            ["iterations"] = Hash.Iterations,
+        };
+        if (Grant.Scope is { } scope)
+        {
+            (record["module"], record["path_prefix"]) = (scope.Module, scope.PathPrefix);
+        }
+
+        if (prefix is ModulePrefix or GeneralPrefix)
+        {
+            record["read_only"] = Grant.IsReadOnly;
+            record["expires"] = Stamp(Grant.Expires);
+            record["format"] = prefix == ModulePrefix ? 1 : 2;
+        }
+
+        if (prefix == GeneralPrefix)
+        {
+            record["identity"] = Grant.Identity;
+            record["scope"] = Grant.Scope switch { null => "cluster", { IsAdmin: true } => "module_admin", _ => "module" };
+        }
+
+        return (prefix + name, record.ToJsonString());
+    }
+
+    private static KeyGrant? ReadGrant(string prefix, string name, JsonElement record)
+    {
+        if (prefix is FullPrefix or ReadOnlyPrefix)
+        {
+            return new KeyGrant(name, IsReadOnly: prefix == ReadOnlyPrefix);
+        }
+
+        if (record.GetProperty("format").GetInt32() != (prefix == ModulePrefix ? 1 : 2))
+        {
+            return null;
+        }
+
+        string Text(string member) => record.GetProperty(member).GetString() ?? throw new FormatException($"'{member}' is null");
+        var (identity, scope) = prefix == ModulePrefix ? (name, "module") : (Text("identity"), Text("scope"));
+        var isReadOnly = record.GetProperty("read_only").GetBoolean();
+        var expires = record.GetProperty("expires");
+        var grant = new KeyGrant(identity, isReadOnly, Expires: expires.ValueKind == JsonValueKind.Null ? null : expires.GetDateTimeOffset());
+        return scope switch
+        {
+            _ when !ApiKeyStore.IsName(identity) => null,
+            "cluster" => grant,
+            "module" or "module_admin" =>
+                grant with { Scope = new KeyScope(Text("module"), Text("path_prefix"), isReadOnly, IsAdmin: scope == "module_admin") },
+            _ => null,
+        };
+    }
+}
