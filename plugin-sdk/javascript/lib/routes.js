@@ -163,7 +163,8 @@ async function callRoute(handler, sent, mgr, signal) {
   } catch (error) {
     if (error instanceof RouteError || error instanceof CommandError) {
       const status = error instanceof RouteError ? error.status : statusOf(error.errno);
-      return responseOf(new RouteResponse({ error: error.message }, { status }));
+      // The header makes the host send it as problem details.
+      return responseOf(new RouteResponse({ error: error.message }, { status, headers: { 'x-mgrp-error': '1' } }));
     }
     throw error;
   }

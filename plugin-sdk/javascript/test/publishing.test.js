@@ -106,7 +106,7 @@ test('A request that cannot be served gets the status that says why', async (t) 
     'GET /result': () => ({ retval: -2, stdout: '', stderr: 'no such pool' }),
     'GET /fetch': () => new Response('text'),
   }`));
-  const refusal = (status, error) => ({ status, headers: {}, json: { error } });
+  const refusal = (status, error) => ({ status, headers: { 'x-mgrp-error': '1' }, json: { error } });
   const latin1 = { body_base64: Buffer.from('café', 'latin1').toString('base64') };
 
   assert.equal((await host.route('POST /json', { body: '{' })).status, 400);

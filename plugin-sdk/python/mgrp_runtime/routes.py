@@ -163,7 +163,8 @@ def _body_of(message: Mapping[str, Any]) -> bytes:
 
 
 def _error_response(retval: int, message: str) -> Response:
-    return Response(status=_STATUS_BY_ERRNO.get(-retval, 500), json={"error": message})
+    """The header makes the host send it as problem details."""
+    return Response(status=_STATUS_BY_ERRNO.get(-retval, 500), headers={"x-mgrp-error": "1"}, json={"error": message})
 
 
 def _is_command_result(result: Any) -> bool:
@@ -224,7 +225,7 @@ class _Route(Handler):
         try:
             result = method(Request(params)) if _takes_request(method) else method()
         except _InvalidBody as error:
-            result = Response(status=400, json={"error": str(error)})
+            result = _error_response(-errno.EINVAL, str(error))
         except Exception as error:
             if (refusal := deliberate_error(error)) is None:
                 raise

@@ -37,6 +37,7 @@ internal static class Responses
         var problem = new JsonObject
         {
             ["type"] = "about:blank", ["title"] = ReasonPhrases.GetReasonPhrase(status), ["status"] = status, ["detail"] = detail,
+            ["error"] = detail, // As in the errors of modules' routes, so that a client reads both in the same way.
         };
         if (errno != 0)
         {

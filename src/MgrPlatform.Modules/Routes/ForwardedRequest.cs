@@ -86,7 +86,7 @@ internal sealed class ForwardedRequest
 
         if (StrictEncoding(charset) is not { } encoding)
         {
-            return RouteReply.Error(415, $"the charset '{Line(charset)}' is not supported; use utf-8");
+            return RouteProblems.Of(415, $"the charset '{Line(charset)}' is not supported; use utf-8");
         }
 
         try
@@ -95,7 +95,7 @@ internal sealed class ForwardedRequest
         }
         catch (DecoderFallbackException)
         {
-            return RouteReply.Error(400, $"the request's body is not valid {charset}");
+            return RouteProblems.Of(400, $"the request's body is not valid {charset}");
         }
 
         if (charset is not ("utf-8" or "utf8"))

@@ -40,19 +40,8 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
 
         var headers = ReadHeaders(response);
         headers.TryAdd("content-type", contentType);
-        return new RouteReply((int)status.Value, headers, body);
+        return RouteProblems.Complete(new RouteReply((int)status.Value, headers, body));
     }
-
-    /// <summary>A refusal in the form that the SDKs give to their own.</summary>
-    public static RouteReply Error(int status, string message) => new(
-        status,
-        new(StringComparer.Ordinal) { ["content-type"] = "application/json" },
-        JsonBytes.Write(writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteString("error", message);
-            writer.WriteEndObject();
-        }).ToArray());
 
     /// <summary>Writes the result of <c>call_route</c>.</summary>
     public void Write(Utf8JsonWriter writer)

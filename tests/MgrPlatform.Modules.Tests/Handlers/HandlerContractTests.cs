@@ -14,7 +14,9 @@ public sealed partial class HandlerContractTests
     private const string Both = $$"""{"plain":{{Rows}},"summed":{{Summed}}}""";
     private const string RowsText = "NAME  PRICE\na      12.5\nb     2.675\n";
     private const string SummedText = "Prices\nNAME   PRICE\na      12.50\nb       2.68\nTOTAL  15.18\n";
-    private const string Refusal = """404 {"error":"no such tenant"}""";
+    private const string Refusal =
+        """404 {"type":"about:blank","title":"Not Found","status":404,"detail":"no such tenant","error":"no such tenant"}""";
+
     private const string RouteFailed = "-5 the route 'GET /act' of module '*' failed; see 'ceph module logs *'";
     private const string Invalid = "cannot have a total";
 
@@ -55,9 +57,9 @@ public sealed partial class HandlerContractTests
         new("post FEFF004B00F6 text/plain;charset=\"utf-16\"", "text", "200 Kö"),
         new("post FFFE4B00F600 text/plain;charset=utf-16", "text", "200 Kö"),
         new("post 004B00F6 text/plain;charset=utf-16be", "text", "200 Kö"),
-        new("post FEFF004BD800004B text/plain;charset=utf-16", "text", """400 {"error":"the request's body is not valid utf-16"}"""),
-        new("post 4BF6 text/plain", "text", """400 {"error":"the request's body is not UTF-8"}"""),
-        new("post 4BF6 text/plain;charset=utf-8", "text", """400 {"error":"the request's body is not valid utf-8"}"""),
+        new("post FEFF004BD800004B text/plain;charset=utf-16", "text", """400 {*"error":"the request's body is not valid utf-16"}"""),
+        new("post 4BF6 text/plain", "text", """400 {*"error":"the request's body is not UTF-8"}"""),
+        new("post 4BF6 text/plain;charset=utf-8", "text", """400 {*"error":"the request's body is not valid utf-8"}"""),
         new("post 4BC3B6 text/plain;charset=us-ascii", "text", "400 *"),
         new("post 4BF6 text/plain;charset=koi8-r", "text", "415 *"),
 

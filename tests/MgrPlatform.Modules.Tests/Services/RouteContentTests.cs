@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using MgrPlatform.Modules.Routes;
 
@@ -28,6 +29,25 @@ public sealed class RouteContentTests
         var reply = RouteReply.Read(JsonElement.Parse("""{"headers": {"Location": "/a%20é"}}"""), Assert.Fail);
 
         Assert.Equal("/a%20%C3%A9", reply.Headers["location"]);
+    }
+
+    [Fact]
+    public void An_error_of_an_SDK_becomes_problem_details_and_the_body_of_a_module_stays()
+    {
+        var marked = Read("""{"status": 409, "headers": {"x-mgrp-error": "1"}, "json": {"error": "full"}}""");
+        var own = Read("""{"status": 409, "json": {"error": "full"}}""");
+
+        Assert.Equal(
+            ("application/problem+json", """{"type":"about:blank","title":"Conflict","status":409,"detail":"full","error":"full"}"""),
+            marked);
+        Assert.Equal(("application/json", """{"error": "full"}"""), own);
+        Assert.Throws<FormatException>(static () => Read("""{"status": 409, "headers": {"x-mgrp-error": "1"}, "json": 3}"""));
+
+        static (string, string) Read(string json)
+        {
+            var reply = RouteReply.Read(JsonElement.Parse(json), Assert.Fail);
+            return (reply.Headers["content-type"], Encoding.UTF8.GetString(reply.Body.AsSpan()));
+        }
     }
 
     private static RouteDeclaration Declare(string schema)

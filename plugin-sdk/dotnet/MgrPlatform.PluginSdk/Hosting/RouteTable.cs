@@ -53,6 +53,7 @@ internal sealed class RouteTable
         catch (CommandException refused)
         {
             var response = new RouteResponse(StatusOf(refused.Errno), new JsonObject { ["error"] = refused.Message });
+            response.Headers["x-mgrp-error"] = "1"; // The host turns it into problem details.
             return RouteJson.Response(response);
         }
         finally

@@ -1,0 +1,46 @@
+using System.Net;
+using System.Text.Json;
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Modules.Routes;
+
+/// <summary>Gives the errors of all modules' routes one form: problem details (RFC 9457), with the message also in <c>error</c>.</summary>
+internal static class RouteProblems
+{
+    /// <summary>An SDK sets this header on an error that it has built from a message, as opposed to a module's own body.</summary>
+    private const string Mark = "x-mgrp-error";
+
+    public static RouteReply Of(int status, string message)
+    {
+        using var known = new HttpResponseMessage((HttpStatusCode)status);
+        var body = JsonBytes.Write(writer =>
+        {
+            writer.WriteStartObject();
+            writer.WriteString("type", "about:blank");
+            writer.WriteString("title", known.ReasonPhrase ?? "Error");
+            writer.WriteNumber("status", status);
+            writer.WriteString("detail", message);
+            writer.WriteString("error", message);
+            writer.WriteEndObject();
+        });
+        return new RouteReply(status, new(StringComparer.Ordinal) { ["content-type"] = "application/problem+json" }, body.ToArray());
+    }
+
+    /// <exception cref="FormatException">The response has the mark, but no message.</exception>
+    public static RouteReply Complete(RouteReply reply)
+    {
+        if (reply.Status < 400 || !reply.Headers.ContainsKey(Mark))
+        {
+            return reply;
+        }
+
+        try
+        {
+            return Of(reply.Status, JsonElement.Parse(reply.Body).GetProperty("error").GetString() ?? "");
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException or KeyNotFoundException)
+        {
+            throw new FormatException($"it has the header '{Mark}', so its body must be an object with the text 'error'", error);
+        }
+    }
+}
