@@ -108,6 +108,11 @@ export interface CommandCall {
   readonly format: string | undefined;
   /** What the caller passed with `-i`; empty when nothing. */
   readonly inbuf: Buffer;
+  /**
+   * Who sent the command: the identity of an API key if it came through the REST API or the console, and otherwise a name such as
+   * `client.admin`. Needs mgrp 0.11.0.
+   */
+  readonly caller: string;
   /** A number that identifies the caller. */
   readonly session: number | null;
   /** The command's timeout. */

@@ -14,7 +14,7 @@ These names are not in `mgr_module` or on `MgrModule`, so they cannot collide wi
 """
 
 from mgrp_runtime.argtypes import Argument
-from mgrp_runtime.command_lines import send_line
+from mgrp_runtime.command_lines import command_caller, send_line
 from mgrp_runtime.document_types import Df, FsMap, Health, OsdMap, OsdStats, PgSummary
 from mgrp_runtime.durations import parse_duration
 from mgrp_runtime.findings import Finding, Findings, FindingsSection
@@ -40,7 +40,7 @@ __all__ = [
     "PreviewFailure", "PreviewOsd", "PreviewReason", "PreviewResult", "PreviewSpace", "PreviewState", "PreviewStep", "PreviewUsage",
     "placement_model",
     "PgStats", "pg_stats",
-    "call_route", "cron", "every", "listen", "now", "parse_duration", "route", "send_line",
+    "call_route", "command_caller", "cron", "every", "listen", "now", "parse_duration", "route", "send_line",
     "Job", "JobStep", "job", "list_jobs", "start_job",
     "Transaction", "transaction",
 ]

@@ -223,7 +223,7 @@ public sealed partial class RestModule : ServerModule
             : [new ModuleHealthCheck(
                 "REST_AUTH_DISABLED", $"module rest allows full access without an API key on {address}; run 'ceph enable_auth true'")];
 
-    private List<RestRoute> Routes(RequestLog requests, CancellationToken stopping, CancellationToken draining)
+    internal List<RestRoute> Routes(RequestLog requests, CancellationToken stopping, CancellationToken draining)
     {
         var cluster = new ClusterView(Host);
         var shared = new RouteScope(cluster, requests, new AuditLog(Host), stopping);

@@ -37,6 +37,12 @@ public sealed class CommandContext
     /// <summary><see cref="Input"/> read as UTF-8.</summary>
     public string InputText => Encoding.UTF8.GetString(Input.Span);
 
+    /// <summary>
+    /// Who sent the command: the identity of an API key if it came through the REST API or the console, and otherwise a name such as
+    /// <c>client.admin</c>. Needs mgrp 0.11.0.
+    /// </summary>
+    public string Caller { get; internal init; } = "";
+
     /// <summary>A number that identifies the caller.</summary>
     public long Session { get; }
 

@@ -237,7 +237,7 @@ class Runner {
     }
   }
 
-  async #command({ cmd, inbuf, inbuf_base64: base64, session = null, deadline_ms: deadlineMs }, signal) {
+  async #command({ cmd, inbuf, inbuf_base64: base64, session = null, caller = '', deadline_ms: deadlineMs }, signal) {
     const command = this.#commands.get(cmd.prefix);
     if (command === undefined) {
       return refusal(`this module has no command "${cmd.prefix}"`);
@@ -247,6 +247,7 @@ class Runner {
       format: cmd.format,
       inbuf: base64 === undefined ? Buffer.from(inbuf ?? '', 'utf8') : Buffer.from(base64, 'base64'),
       session,
+      caller,
       deadlineMs,
       signal,
       isAuthorized: async (args) => (await this.#host.call('is_authorized', { session, args })).allowed,

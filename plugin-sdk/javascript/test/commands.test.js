@@ -27,6 +27,7 @@ command('symbol', () => Symbol('x'));
 command('large name=n,type=CephInt', ({ n }) => 'x'.repeat(n));
 command('inbuf', (args, mgr, call) => ({ utf8: call.inbuf.toString('utf8'), hex: call.inbuf.toString('hex') }));
 command('allowed', (args, mgr, call) => call.isAuthorized({ pool: 'p' }));
+command('who', (args, mgr, call) => call.caller);
 command('hold', (args, mgr, call) => new Promise((resolve) => call.signal.addEventListener('abort', () => { mgr.log.info('cancelled'); resolve('late'); })));
 command('host name=code,type=CephString', ({ code }) => { throw new HostError(code, 'refused'); });
 export default defineModule({ commands });
@@ -99,6 +100,11 @@ test('What the caller passed with -i arrives as bytes', async (t) => {
   assert.equal(JSON.parse(text.stdout).utf8, 'key ☃');
   const bytes = await host.command({ prefix: 'probe inbuf', format: 'json' }, { inbuf: undefined, inbuf_base64: '/wD+' });
   assert.equal(JSON.parse(bytes.stdout).hex, 'ff00fe');
+});
+
+test('The caller comes from the host, and not from the command', async (t) => {
+  const host = await running(t);
+  assert.equal((await host.command({ prefix: 'probe who', caller: 'eve' }, { caller: 'ada' })).stdout, 'ada');
 });
 
 test('isAuthorized asks about the session of the call', async (t) => {

@@ -12,7 +12,7 @@ export interface RouteRequest<S extends string = string> {
   /** By lowercase name, without credentials. */
   readonly headers: Readonly<Record<string, string | undefined>>;
   readonly body: Buffer;
-  /** The name of the client's API key. */
+  /** The identity of the client's API key. By default, it is the key's name. */
   readonly caller: string;
   /** The kind of that key, or `unknown` if it was not reported. Since version 0.10.0. */
   readonly keyKind: 'full' | 'read_only' | 'module' | 'module_admin' | 'unknown';

@@ -1,4 +1,4 @@
-"""Sends a command as it is typed for Ceph's CLI."""
+"""Sends a command as it is typed for Ceph's CLI, and names the caller of the current one."""
 
 from .commands import HandleCommandResult
 from .host import current
@@ -10,3 +10,11 @@ def send_line(line: str, inbuf: str = "") -> HandleCommandResult:
     Quotes work as in a shell, but nothing is expanded. Raises HostError if the capability "commands" does not allow the command.
     """
     return HandleCommandResult(*current().send_line(line, inbuf))
+
+
+def command_caller() -> str:
+    """Who sent the command that this thread is handling; empty outside a command. Needs mgrp 0.11.0.
+
+    It is the identity of an API key if the command came through the REST API or the console, and otherwise a name such as `client.admin`.
+    """
+    return current().caller

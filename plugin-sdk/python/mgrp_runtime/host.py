@@ -308,6 +308,15 @@ class Host:
         self._session.number = number
         self.batches.clear()
 
+    @property
+    def caller(self) -> str:
+        """The name of that caller."""
+        return getattr(self._session, "caller", "")
+
+    @caller.setter
+    def caller(self, name: str) -> None:
+        self._session.caller = name
+
     def is_authorized(self, arguments: "Mapping[str, str]") -> bool:
         session = self.session
         if session is None:

@@ -324,14 +324,14 @@ class Runner:
         module, host = self._module, self._host
         if module is None or host is None:
             raise ProtocolFailure("there is no module yet", errno=-errno.EAGAIN)
-        host.session = params.get("session")
+        host.session, host.caller = params.get("session"), params.get("caller", "")
         try:
             result = _call_command(module, params["cmd"], _input(params))
             reply = encode(to_reply(result))
         except BaseException as e:
             reply = refused_reply(e) or encode(failed_reply(describe(e)[:_MAX_MESSAGE_LENGTH], trimmed_traceback(e)))
         finally:
-            host.session = None
+            host.session, host.caller = None, ""
         if len(reply) > self._reply_bytes:
             reply = encode(failed_reply("The reply to '%s' has %d bytes; the limit is %d. Make the command "
                                         "return less data." % (params["cmd"].get("prefix"), len(reply), self._reply_bytes)))

@@ -77,6 +77,11 @@ class Module(MgrModule):
     def allowed(self):
         return 0, str(self.is_authorized({"pool": "x"})), ""
 
+    @CLIReadCommand("who")
+    def who(self):
+        import mgrp
+        return 0, mgrp.command_caller(), ""
+
     @CLIReadCommand("chat")
     def chat(self, count: int):
         for i in range(count):

@@ -56,6 +56,11 @@ class Commands(RunnerTest):
         cluster.denied[7] = True
         self.assertEqual(runner.command("allowed")["stdout"], "False")
 
+    def test_the_caller_comes_from_the_host_and_lasts_for_one_command(self):
+        runner = self.start()
+        self.assertEqual(runner.call("command", {"cmd": {"prefix": "who"}, "caller": "ada"})["stdout"], "ada")
+        self.assertEqual(runner.command("who", caller="eve")["stdout"], "")
+
     def test_commands_run_one_at_a_time_unless_told_otherwise(self):
         runner = self.start()
         held = runner.begin("command", {"cmd": {"prefix": "hold"}})

@@ -134,6 +134,7 @@ internal static class CommandRoutes
 
         map["prefix"] = prefix;
         map["format"] ??= "json";
+        Caller.Of(context).Sign(map);
         if (command.Tag is not null)
         {
             map[CommandDescription.TagMember] = command.Tag;

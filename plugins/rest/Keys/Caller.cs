@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -28,6 +29,17 @@ internal sealed record Caller(string Name, bool IsReadOnly, Func<bool> IsValid)
     };
 
     public static Caller Of(HttpContext context) => context.Features.GetRequiredFeature<Caller>();
+
+    /// <summary>Names this caller in a command that is sent for it. It replaces what the client may have put there.</summary>
+    public void Sign(JsonObject command)
+    {
+        const string Member = "mgrp_caller";
+        command.Remove(Member);
+        if (Name.Length > 0)
+        {
+            command[Member] = new JsonObject { ["identity"] = Identity, ["key"] = Name };
+        }
+    }
 
     public void RequireFullKey(string what)
     {

@@ -95,8 +95,8 @@ internal sealed record KeyRecord(KeyHash Hash, string Created, KeyGrant Grant)
         string Text(string member) => record.GetProperty(member).GetString() ?? throw new FormatException($"'{member}' is null");
         var (identity, scope) = prefix == ModulePrefix ? (name, "module") : (Text("identity"), Text("scope"));
         var isReadOnly = record.GetProperty("read_only").GetBoolean();
-        var expires = record.GetProperty("expires");
-        var grant = new KeyGrant(identity, isReadOnly, Expires: expires.ValueKind == JsonValueKind.Null ? null : expires.GetDateTimeOffset());
+        var expiry = record.GetProperty("expires");
+        var grant = new KeyGrant(identity, isReadOnly, Expires: expiry.ValueKind == JsonValueKind.Null ? null : expiry.GetDateTimeOffset());
         return scope switch
         {
             _ when !ApiKeyStore.IsName(identity) => null,

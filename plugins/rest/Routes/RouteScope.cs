@@ -31,6 +31,11 @@ internal sealed record RouteScope(ClusterView Cluster, RequestLog Requests, Audi
             await Audit.RecordAsync(context, prefix);
         }
 
+        foreach (var command in plan.Commands)
+        {
+            Caller.Of(context).Sign(command);
+        }
+
         var request = Requests.Submit(plan, Stopping);
         context.Response.Headers.Location = $"{Root}/request/{request.Id}";
         await Responses.WriteAsync(

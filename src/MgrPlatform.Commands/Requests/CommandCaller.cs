@@ -13,6 +13,9 @@ public sealed record CommandCaller(string Entity, Func<CommandPermission, bool> 
     /// <summary>Where the command came from, for the audit log. Null if the entity identifies the caller.</summary>
     public string? Origin { get; init; }
 
+    /// <summary>The identity of the API key, if the command came through the REST API.</summary>
+    public string? ApiIdentity { get; init; }
+
     /// <summary>The caller in a record or a log line. A local caller has not authenticated as its entity.</summary>
     public string Name => Origin ?? Entity;
 }

@@ -5,6 +5,7 @@ using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 
@@ -128,7 +129,9 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
 
     private static bool IsGateway(Plugin plugin) => plugin.Capabilities is { CallRoutes: true, IsUnrestricted: false };
 
-    private string Trigger(ModuleCalls caller, JsonElement parameters) => triggers.Describe(caller.Agent, caller.Run, parameters);
+    private string Trigger(ModuleCalls caller, JsonElement parameters) => ApiCaller.Find(caller.Plugin, parameters) is { } client
+        ? $"request by {client.Name}"
+        : triggers.Describe(caller.Agent, caller.Run, parameters);
 
     /// <summary>The monitors write a line of their own for the command, but they see only the manager.</summary>
     private void Audit(ModuleCalls caller, ModuleAction action)

@@ -4,6 +4,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
@@ -99,9 +100,20 @@ internal sealed class CallGuard(ActionGate gate, ModuleModes modes) : ICallGuard
 
         return await route.Run(subject =>
         {
-            if (gate.IsObserved(caller))
+            if (!gate.IsObserved(caller))
+            {
+                return;
+            }
+
+            if (!ApiCaller.IsServer(caller.Plugin))
             {
                 throw gate.NotMade(caller.Agent.Name, $"it cannot call {subject}");
+            }
+
+            // The shipped rest only passes its clients' requests on, so the mode of the module that handles them decides.
+            if (modes.IsObserved(route.Module))
+            {
+                throw gate.NotMade(route.Module, $"{subject} was not called");
             }
         });
     }

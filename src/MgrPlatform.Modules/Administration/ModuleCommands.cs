@@ -113,7 +113,7 @@ internal sealed class ModuleCommands(
         if (agent.Plugin is { } plugin)
         {
             json["description"] = plugin.Manifest?.Description ?? "";
-            json["bundled"] = Path.GetDirectoryName(plugin.Folder) == Path.Combine(AppContext.BaseDirectory, "plugins");
+            json["bundled"] = plugin.IsBundled;
             json["level"] = OutdatedCode.CurrentLevel;
             json["capabilities"] = plugin.Capabilities.IsUnrestricted
                 ? "unrestricted: a plugin without a manifest, as in ceph-mgr"

@@ -9,6 +9,7 @@ using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Secrets;
@@ -273,11 +274,14 @@ internal sealed class ChangeCalls(
         var input = parameters.TryGetProperty("inbuf_base64", out var encoded) && encoded.ValueKind == JsonValueKind.String
             ? encoded.GetBytesFromBase64()
             : System.Text.Encoding.UTF8.GetBytes(OptionalText(parameters, "inbuf") ?? "");
-        var request = new CommandRequest(command, input, CallerFor(caller.Agent.Name, caller.Plugin.Capabilities))
+        var client = ApiCaller.Find(caller.Plugin, parameters);
+        var sender = CallerFor(caller.Agent.Name, caller.Plugin.Capabilities);
+        var request = new CommandRequest(command, input, sender with { Origin = client?.Name, ApiIdentity = client?.Identity })
         {
             ExpectedDeclaration = command[DeclarationTag.Member]?.ToString(),
         };
         command.Remove(DeclarationTag.Member);
+        command.Remove(ApiCaller.Member);
         return request.Prefix.Length > 0
             ? request
             : throw new ModuleCallException(-Errno.Invalid, "the command is empty: 'cmd' has no 'prefix'");

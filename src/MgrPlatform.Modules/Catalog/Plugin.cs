@@ -26,6 +26,9 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
 
     public PluginOrigin Origin { get; init; }
 
+    /// <summary>It is in the directory of the modules that are shipped with mgrp.</summary>
+    public bool IsBundled => Path.GetDirectoryName(Folder) == Path.Combine(AppContext.BaseDirectory, "plugins");
+
     /// <summary>It also runs on a standby manager.</summary>
     public bool ServesStandby { get; init; }
 

@@ -39,5 +39,5 @@ internal abstract record CallPlan(CallEffect Effect)
 
     /// <summary>An HTTP request for another module. Its route is known only when a run of that module takes the request.</summary>
     /// <param name="Run">Gets the guard for a route that writes, which takes the route's description and throws in observe mode.</param>
-    public sealed record Route(bool IsGet, Func<Action<string>, Task<RpcReply>> Run) : CallPlan(CallEffect.Change);
+    public sealed record Route(string Module, bool IsGet, Func<Action<string>, Task<RpcReply>> Run) : CallPlan(CallEffect.Change);
 }

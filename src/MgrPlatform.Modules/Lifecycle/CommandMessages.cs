@@ -34,6 +34,7 @@ internal static class CommandMessages
 
         LongText.Write(writer, "inbuf", request.Input.Span);
         writer.WriteNumber("session", session);
+        writer.WriteString("caller", request.Caller.ApiIdentity ?? request.Caller.Name);
     }
 
     /// <returns>Null when the response does not have the members of a result.</returns>

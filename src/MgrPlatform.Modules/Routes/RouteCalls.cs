@@ -34,7 +34,7 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
     {
         var request = new ForwardedRequest(parameters);
         var agent = FindModule(request);
-        return new CallPlan.Route(request.Method == "GET", async guardWrite =>
+        return new CallPlan.Route(agent.Name, request.Method == "GET", async guardWrite =>
         {
             var reply = await ForwardAsync(caller, agent, request, parameters, guardWrite, cancellationToken);
             return new RpcReply(reply.Write);

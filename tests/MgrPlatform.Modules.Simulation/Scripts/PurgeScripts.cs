@@ -9,6 +9,7 @@ internal static class PurgeScripts
 {
     private const string Other = "notes2";
     private const string KeyPrefix = "mgr/rest/module-keys/";
+    private const string NewKeyPrefix = "mgr/rest/keys-v2/";
 
     public static IEnumerable<(string, Func<Script, Task>)> All =>
     [
@@ -88,6 +89,8 @@ internal static class PurgeScripts
         s.World.Monitors.Set($"{KeyPrefix}own", $$"""{"module":"{{Module}}"}""");
         s.World.Monitors.Set($"{KeyPrefix}other", $$"""{"module":"{{Other}}"}""");
         s.World.Monitors.Set($"{KeyPrefix}damaged", "[");
+        s.World.Monitors.Set($"{NewKeyPrefix}own", $$"""{"module":"{{Module}}"}""");
+        s.World.Monitors.Set($"{NewKeyPrefix}full", """{"scope":"cluster"}""");
         s.World.Operator.Disable(Module);
     }
 
@@ -95,8 +98,9 @@ internal static class PurgeScripts
     {
         await s.UntilAsync(() => !s.World.Managers.Exists(manager => File.Exists(FileOf(s, manager))), "the deletion of the files");
         Expect(s.World.Managers.TrueForAll(manager => File.Exists(FileOf(s, manager, Other))), "the files of another module");
-        var keys = string.Join(' ', s.World.Monitors.Store.Below(KeyPrefix).Select(static key => key.Key));
-        Expect(keys == "damaged other", "only the API keys of other modules", keys);
+        var keys = string.Join(' ', ((string[])[KeyPrefix, NewKeyPrefix]).SelectMany(prefix => s.World.Monitors.Store.Below(prefix))
+            .Select(static key => key.Key));
+        Expect(keys == "damaged other full", "only the API keys of other modules", keys);
     }
 
     private static string FileOf(Script s, Manager manager, string module = Module) =>

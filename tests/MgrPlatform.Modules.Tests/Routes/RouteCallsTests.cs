@@ -67,11 +67,12 @@ public sealed class RouteCallsTests : IAsyncLifetime
     [InlineData("/admin", "full", false, Errno.AccessDenied)]
     [InlineData("/misspelled", "module", true, Errno.PermissionDenied)]
     [InlineData("/", "root", true, Errno.Invalid)]
-    public async Task A_route_for_administrators_refuses_all_but_a_full_key(string path, string? keyKind, bool mayWrite, int errno) =>
+    public async Task A_route_for_administrators_refuses_other_keys(string path, string? keyKind, bool mayWrite, int errno) =>
         Assert.Equal(-errno, (await RefusalAsync(() => CallAsync("GET", path, mayWrite: mayWrite, keyKind: keyKind))).Errno);
 
     [Theory]
     [InlineData("/admin", "full")]
+    [InlineData("/admin", "module_admin")]
     [InlineData("/", "module")]
     [InlineData("/", null)]
     public async Task A_handler_gets_the_kind_of_key(string path, string? keyKind) =>

@@ -55,11 +55,11 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
     public T Get<T>()
         where T : notnull => _services.GetRequiredService<T>();
 
-    public ModuleAgent Add(string name, PluginCapabilities? capabilities = null)
+    public ModuleAgent Add(string name, PluginCapabilities? capabilities = null, string directory = "/nowhere")
     {
         var manifest = new PluginManifest(
             name, "1", "", PluginLanguage.Python, null, null, false, false, capabilities ?? new PluginCapabilities(), new PluginLimits());
-        var agent = Get<AgentFactory>().Create(name, new Plugin(name, $"/nowhere/{name}", manifest, null, 1));
+        var agent = Get<AgentFactory>().Create(name, new Plugin(name, $"{directory}/{name}", manifest, null, 1));
         Get<ModuleDirectory>().Add(agent);
         return agent;
     }

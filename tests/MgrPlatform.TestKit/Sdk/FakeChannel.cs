@@ -194,7 +194,9 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
     {
         var target = new CephTarget(Text(parameters, "target"), Text(parameters, "id"));
         var command = parameters["cmd"]!.DeepClone().AsObject();
-        SentCommands = SentCommands.Add(new SentCommand(target, command));
+        var caller = command["mgrp_caller"]?.ToJsonString();
+        command.Remove("mgrp_caller");
+        SentCommands = SentCommands.Add(new SentCommand(target, command) { Caller = caller });
         var reply = setup.AnswerCommand(target, command);
         return new JsonObject { ["retval"] = reply.Code, ["stdout"] = reply.Output, ["stderr"] = reply.Status };
     }
@@ -207,6 +209,7 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
             Headers = parameters["headers"].Deserialize<Dictionary<string, string>>()!,
             Body = Convert.FromBase64String(Text(parameters, "body_base64")),
             Caller = Text(parameters, "caller"),
+            KeyKind = Enum.Parse<ApiKeyKind>($"{parameters["key_kind"] ?? "unknown"}".Replace("_", "", StringComparison.Ordinal), true),
             MayWrite = (bool)parameters["may_write"]!,
         });
         return new JsonObject

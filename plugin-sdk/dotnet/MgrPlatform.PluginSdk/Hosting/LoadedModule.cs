@@ -94,7 +94,10 @@ internal sealed class LoadedModule
         var milliseconds = Replies.Integer(parameters, "deadline_ms");
         var context = new CommandContext(
             Host, command, Input(parameters), Replies.Integer(parameters, "session"),
-            milliseconds > 0 ? TimeSpan.FromMilliseconds(milliseconds) : null);
+            milliseconds > 0 ? TimeSpan.FromMilliseconds(milliseconds) : null)
+        {
+            Caller = Replies.Text(parameters, "caller") ?? "",
+        };
         try
         {
             await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);

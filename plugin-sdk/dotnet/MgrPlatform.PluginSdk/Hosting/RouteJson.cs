@@ -7,7 +7,10 @@ namespace MgrPlatform.PluginSdk.Hosting;
 internal static class RouteJson
 {
     private static readonly (ApiKeyKind Kind, string Name)[] KeyKinds =
-        [(ApiKeyKind.Full, "full"), (ApiKeyKind.ReadOnly, "read_only"), (ApiKeyKind.Module, "module"), (ApiKeyKind.ModuleAdmin, "module_admin")];
+    [
+        (ApiKeyKind.Full, "full"), (ApiKeyKind.ReadOnly, "read_only"), (ApiKeyKind.Module, "module"),
+        (ApiKeyKind.ModuleAdmin, "module_admin"),
+    ];
 
     public static JsonObject Of(RouteCall call)
     {
