@@ -5,8 +5,10 @@ using MgrPlatform.Cli.Dev;
 using MgrPlatform.Commands;
 using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Runtimes.JavaScript;
 using MgrPlatform.Modules.Runtimes.Python;
 using MgrPlatform.Modules.Settings;
@@ -77,12 +79,13 @@ internal static class CheckCommand
             {
                 AdjustManager = manager => manager with { AdjustHost = host => host with { WorkClock = () => now, Offline = offline } },
             };
-            return await RunAsync(plugin, cluster, options.StateIn(parsed), output, cancellationToken);
+            return await RunAsync(plugin, package?.Contents, cluster, options.StateIn(parsed), output, cancellationToken);
         }
     }
 
+    /// <param name="package">Null for a directory, which may have files for other platforms that would not be packed.</param>
     private static async Task<CheckOutcome> RunAsync(
-        Plugin plugin, DevOptions options, StartState given, TextWriter output, CancellationToken cancellationToken)
+        Plugin plugin, PackageContents? package, DevOptions options, StartState given, TextWriter output, CancellationToken cancellationToken)
     {
         var result = LoadResult.Inspect(plugin);
         var problems = result.Problem is null ? [] : FindProblems(plugin, result.Problem);
@@ -95,6 +98,13 @@ internal static class CheckCommand
                 static (_, line) => Console.Error.WriteLine($"mgrp: {line}"),
                 async cluster =>
                 {
+                    if (package is not null
+                        && PlatformCheck.FindProblem(plugin, package, SinglePlugin.HostOf(cluster).Options) is { } misfit)
+                    {
+                        (result, problems) = (new LoadResult(misfit), [misfit]);
+                        return;
+                    }
+
                     (result, problems) = await TryAsync(cluster, plugin, given, output, cancellationToken);
                     denied = cluster.Managers.Active?.Probe?.Host.ListDenied(plugin.Name) ?? [];
                 },

@@ -15,6 +15,7 @@ internal sealed class UnpackedPackage : IDisposable
         {
             using var reader = PackageReader.Open(package);
             var folder = Path.Combine(_scratch.FullName, reader.Contents.Name);
+            Contents = reader.Contents;
             reader.Unpack(folder, cancellationToken);
             Plugin = PluginCatalog.Read(folder, PluginOrigin.Package);
             if (Plugin.Manifest is not null)
@@ -31,6 +32,8 @@ internal sealed class UnpackedPackage : IDisposable
     }
 
     public Plugin Plugin { get; }
+
+    public PackageContents Contents { get; }
 
     /// <returns>Null if the path is not a file with the extension of a package.</returns>
     /// <exception cref="CommandLineException">The package is missing, damaged or unreadable.</exception>

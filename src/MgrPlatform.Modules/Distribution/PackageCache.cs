@@ -1,11 +1,9 @@
 using System.Collections.Concurrent;
-using System.Runtime.InteropServices;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Runtimes.Python;
 using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Distribution;
@@ -129,11 +127,9 @@ internal sealed class PackageCache(ModuleHostOptions options) : IPackageFiles
     private void Check(string folder, PackageContents contents)
     {
         var plugin = PluginCatalog.Read(folder, PluginOrigin.Package);
-        var python = plugin.Language == PluginLanguage.Python ? new PythonPlanner(options).VersionFor(plugin) : null;
         var problem = plugin.Problem?.Replace(folder + "/", "", StringComparison.Ordinal)
             ?? (plugin.Version != contents.Version ? $"its {PluginManifest.FileName} is missing or has a different version" : null)
-            ?? new PackagePlatform(RuntimeInformation.ProcessArchitecture, Environment.Version, python)
-                .FindIncompatibility(folder, contents.Files.Select(static file => file.Path));
+            ?? PlatformCheck.FindProblem(plugin, contents, options);
         if (problem is not null)
         {
             throw new CommandException(

@@ -72,6 +72,43 @@ public sealed class CheckCommandTests
     }
 
     [Fact]
+    public async Task An_extension_for_another_system_gets_a_warning()
+    {
+        var version = (await ToolRun.RunAsync(
+            new("python3", ["-c", "import sysconfig; print(sysconfig.get_config_var('EXT_SUFFIX'))"]),
+            TestContext.Current.CancellationToken)).Output.Trim();
+        Write($"own/_a{version}", []);
+        Write("own/_a.cp311-win_amd64.pyd", []);
+        Write($"musl/_a{version.Replace("-gnu", "-musl", StringComparison.Ordinal)}", []);
+        Write("windows/_a.pyd", []);
+        Write("macos/_a.abi3.so", [0xCF, 0xFA, 0xED, 0xFE]);
+
+        var run = await CheckAsync();
+
+        Assert.Contains("warning: the extensions of macos, musl, windows have no build", run.Error, StringComparison.Ordinal);
+
+        void Write(string file, byte[] bytes)
+        {
+            var path = Path.Combine(_folder, "site-packages", file);
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            File.WriteAllBytes(path, bytes);
+        }
+    }
+
+    [Fact]
+    public async Task A_package_that_a_manager_would_refuse_for_its_platform_fails()
+    {
+        TestModuleHost.WriteFile(_folder, "site-packages/zq-1.0.dist-info", "WHEEL", "Tag: cp399-abi3-linux_x86_64\n");
+        var parent = Path.GetDirectoryName(_folder)!;
+        await ToolRun.RunMgrpAsync(parent, "module", "pack", _folder, "--no-build", "--no-check");
+
+        var run = await ToolRun.RunMgrpAsync(parent, "module", "check", Directory.GetFiles(parent, "*.mgrp").Single());
+
+        Assert.NotEqual(0, run.ExitCode);
+        Assert.Contains("'site-packages/zq-1.0.dist-info/WHEEL' needs Python 3.99 or later", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_missing_package_is_not_called_a_directory()
     {
         var run = await ToolRun.RunMgrpAsync(_folder, "module", "check", "missing.mgrp");
