@@ -69,7 +69,7 @@ internal sealed class HealthKeeper(
                 running.IsEmpty ? entry.Checks.FirstOrDefault(raised => raised.Code == code)?.Schedules ?? [] : running;
 
             (entry.Run, entry.InheritedAt, entry.ExceededLimit) = (caller.Run, null, exceededLimit);
-            entry.EndsWithRun = caller.Plugin.IsCephPlugin;
+            entry.EndsWithHost = caller.Plugin.IsCephPlugin;
             Change(entry, checks.Select(pair => new RaisedCheck(
                 pair.Key, pair.Value, advice.GetValueOrDefault(pair.Key), SchedulesOf(pair.Key))));
         }
@@ -172,7 +172,7 @@ internal sealed class HealthKeeper(
             return;
         }
 
-        if (entry.EndsWithRun || !env.Backend.EnabledModules.Contains(entry.Module))
+        if (!env.Backend.EnabledModules.Contains(entry.Module))
         {
             if (!entry.IsChanged || !entry.Checks.IsEmpty)
             {
@@ -216,7 +216,7 @@ internal sealed class HealthKeeper(
     {
         public ImmutableArray<RaisedCheck> Checks { get; set; } = [];
 
-        public ImmutableArray<RaisedCheck> ChecksToStore => EndsWithRun ? [] : Checks;
+        public ImmutableArray<RaisedCheck> ChecksToStore => EndsWithHost ? [] : Checks;
 
         /// <summary>The run that has set the checks; null if they come from the store.</summary>
         public int? Run { get; set; }
@@ -224,8 +224,8 @@ internal sealed class HealthKeeper(
         /// <summary>Null while that run exists.</summary>
         public TimeSpan? InheritedAt { get; set; }
 
-        /// <summary>The module was written for ceph-mgr, which keeps no checks.</summary>
-        public bool EndsWithRun { get; set; }
+        /// <summary>The module was written for ceph-mgr, whose failover clears all checks.</summary>
+        public bool EndsWithHost { get; set; }
 
         public string? ExceededLimit { get; set; }
 

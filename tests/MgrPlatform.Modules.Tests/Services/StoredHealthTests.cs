@@ -56,16 +56,17 @@ public sealed class StoredHealthTests
     }
 
     [Fact]
-    public async Task The_checks_of_a_module_for_ceph_mgr_end_with_its_run_and_are_not_stored()
+    public async Task The_checks_of_a_module_for_ceph_mgr_outlast_a_reload_and_are_not_stored()
     {
         const string Code = """
             from mgr_module import MgrModule
 
             class Module(MgrModule):
-                COMMANDS = [{"cmd": "m raise", "desc": "", "perm": "rw"}]
+                COMMANDS = [{"cmd": "m raise", "desc": "", "perm": "rw"}, {"cmd": "m read", "desc": "", "perm": "rw"}]
 
                 def handle_command(self, inbuf, cmd):
-                    self.set_health_checks({"OLD": {"severity": "warning", "summary": "old"}})
+                    if cmd["prefix"] == "m raise":
+                        self.set_health_checks({"OLD": {"severity": "warning", "summary": "old"}})
                     return 0, "", ""
             """;
         await using var test = await TestModuleHost.StartAsync(static (plugins, backend) =>
@@ -79,9 +80,9 @@ public sealed class StoredHealthTests
         await Eventually.SeeAsync(() => test.Backend.Checks.ContainsKey("OLD"), static isShown => isShown, "the check", Token);
 
         Assert.Null(await test.Host.ReloadAsync("m", Token));
+        Assert.True((await test.CallAsync("m read")).IsSuccess); // It waits until the old run has exited.
 
-        // The limit is shorter than the time for which another module's check would stay.
-        await test.Backend.UntilAsync(static backend => !backend.Checks.ContainsKey("OLD"), "there is no check", TimeSpan.FromSeconds(45));
+        Assert.Contains("OLD", test.Backend.Checks.Keys);
         await test.Host.DisposeAsync(); // A host that stops stores the checks that it keeps.
         Assert.DoesNotContain(Key, test.Backend.Store.Keys);
     }
