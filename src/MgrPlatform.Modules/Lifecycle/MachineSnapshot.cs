@@ -15,6 +15,8 @@ internal sealed class MachineSnapshot(ModuleMachine machine, DateTimeOffset sinc
 
     public string? ReportedFailure { get; } = machine.ReportedFailure;
 
+    public bool HasFailedAfterLoad { get; } = machine.HasFailedAfterLoad;
+
     /// <summary>The state that users see. A failed module stays failed while it is retried.</summary>
     public ModuleState ReportedState => ReportedFailure is null ? State : ModuleState.Failed;
 

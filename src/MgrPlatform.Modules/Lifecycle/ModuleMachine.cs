@@ -48,6 +48,9 @@ public sealed class ModuleMachine
         ? $"{obstacle.Text}; it is retried automatically"
         : _retry.Failure;
 
+    /// <summary>Whether <see cref="ReportedFailure"/> is that of a run which had loaded, and not that of a load.</summary>
+    public bool HasFailedAfterLoad => _retry is { Failure: not null, HadLoaded: true };
+
     /// <summary>It is failed or blocked, or was so before its current run, which has not proven itself yet.</summary>
     public bool IsDoubted => BlockedBy is not null || _retry.Failure is not null;
 
@@ -439,7 +442,7 @@ public sealed class ModuleMachine
         else
         {
             TransitionTo(ModuleState.Failed, $"{failure.Reason}; {_retry.WhyGivenUp}");
-            _retry.ArmFailed(Reason);
+            _retry.ArmFailed(Reason, hadLoaded: failure is not ModuleInput.RunNotStarted);
         }
     }
 
@@ -451,7 +454,7 @@ public sealed class ModuleMachine
         _effects.Add(new ModuleEffect.Withdraw(reason));
         if (state == ModuleState.Failed && _refusal is null)
         {
-            _retry.ArmFailed(reason); // Refused files are not retried, because the scanner reports their next change.
+            _retry.ArmFailed(reason, hadLoaded: false); // Refused files are not retried: the scanner reports their next change.
         }
     }
 

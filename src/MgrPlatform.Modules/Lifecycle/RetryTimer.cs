@@ -20,6 +20,9 @@ internal sealed class RetryTimer(RestartBudget budget, List<ModuleEffect> effect
     /// <summary>Why the module is failed. It stays set during the later attempts, until one of them works.</summary>
     public string? Failure { get; set; }
 
+    /// <summary>Whether the run that last caused a <see cref="Failure"/> had loaded before it failed.</summary>
+    public bool HadLoaded { get; private set; }
+
     /// <summary>The attempts that only a suspected obstacle excuses would have spent the restart budget.</summary>
     public bool HasTooManySuspectedBlocks => _suspectedBlocks > budget.Restarts;
 
@@ -61,9 +64,9 @@ internal sealed class RetryTimer(RestartBudget budget, List<ModuleEffect> effect
     }
 
     /// <summary>The host cannot recognize every obstacle, such as a nearly full disk, so a failed module is always retried.</summary>
-    public void ArmFailed(string reason)
+    public void ArmFailed(string reason, bool hadLoaded)
     {
-        Failure = reason;
+        (Failure, HadLoaded) = (reason, hadLoaded);
         Arm(budget.DelayBeforeAttempt(++_attemptsWhileFailed));
     }
 

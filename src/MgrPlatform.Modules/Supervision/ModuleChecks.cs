@@ -10,7 +10,7 @@ namespace MgrPlatform.Modules.Supervision;
 
 /// <summary>
 /// Names in the cluster's health every module that fails, was restarted, could not be reloaded, or is over a limit, with the reason.
-/// A module that cannot run on this machine is no fault of the cluster: <c>module ls</c> shows it.
+/// A module with a manifest that cannot run on this machine is no fault of the cluster: <c>module ls</c> shows it.
 /// </summary>
 internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules, ModuleRuntimes runtimes, SharedGroup shared) : IHostFeature
 {
@@ -26,7 +26,7 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
         registry.AddCheck(new("MGR_MODULE_ERROR", "have failed", HealthSeverity.Error), () =>
             from agent in modules.All
             let snapshot = agent.Snapshot
-            where snapshot.ReportedState == ModuleState.Failed
+            where snapshot.ReportedState == ModuleState.Failed && !IsWarningInCephMgr(agent, snapshot)
             select $"Module '{agent.Name}' has failed: {agent.AdaptHints(snapshot.ReportedReason)}");
         registry.AddCheck(new("MGR_MODULE_RESTARTED", "were restarted"), () =>
             from agent in modules.All
@@ -47,13 +47,26 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
         registry.AddCheck(new("MGR_MODULE_RECORD", "have an unreadable record"), () => records.FindProblems(env.Backend.Store));
     }
 
+    /// <summary>
+    /// Whether a module for ceph-mgr is down for a cause that is no health error there. ceph-mgr raises one only for a module that has
+    /// loaded, has reported that it can run, and then fails. Tools such as Rook stop their work at a health error.
+    /// </summary>
+    private static bool IsWarningInCephMgr(ModuleAgent agent, MachineSnapshot snapshot) =>
+        agent.Plugin is { IsCephPlugin: true } && snapshot.ReportedState is ModuleState.Failed or ModuleState.Unsupported
+        && !(snapshot.HasFailedAfterLoad && agent.Declarations.CanRun);
+
     private static IEnumerable<string> FailedDependencies(ModuleAgent agent)
     {
-        if (agent.Current is { Declarations.CanRun: false })
+        var snapshot = agent.Snapshot;
+        if (IsWarningInCephMgr(agent, snapshot))
+        {
+            yield return $"Module '{agent.Name}' has failed dependency: {agent.AdaptHints(snapshot.ReportedReason)}";
+        }
+        else if (agent.Current is { Declarations.CanRun: false })
         {
             yield return $"Module '{agent.Name}' has failed dependency: {agent.Declarations.Reason}";
         }
-        else if (agent.Snapshot is { BlockedBy: { } obstacle, ReportedFailure: null })
+        else if (snapshot is { BlockedBy: { } obstacle, ReportedFailure: null })
         {
             yield return $"Module '{agent.Name}' cannot start: {obstacle.Text}. It is blocked, and is retried automatically";
         }

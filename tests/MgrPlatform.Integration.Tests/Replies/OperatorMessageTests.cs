@@ -45,10 +45,10 @@ public sealed class OperatorMessageTests
         await cluster.AskAsync("mgr module enable faulty --force");
         await cluster.UntilAsync("faulty", status => status.State is ModuleState.Failed or ModuleState.Unsupported, "refused");
 
-        var detail = await cluster.UntilTextAsync("health detail", "MGR_MODULE_ERROR");
-        Assert.Contains("[ERR] MGR_MODULE_ERROR: Module 'faulty' has failed: ", detail.OutputText, StringComparison.Ordinal);
+        var detail = await cluster.UntilTextAsync("health detail", "MGR_MODULE_DEPENDENCY");
+        Assert.Contains("[WRN] MGR_MODULE_DEPENDENCY: Module 'faulty' has failed", detail.OutputText, StringComparison.Ordinal);
         Assert.Contains("nowhere_to_be_found", detail.OutputText, StringComparison.Ordinal);
-        Assert.Contains("HEALTH_ERR", await cluster.AskAsync("status"), StringComparison.Ordinal);
+        Assert.Contains("HEALTH_WARN", await cluster.AskAsync("status"), StringComparison.Ordinal);
         Assert.Contains("Module 'faulty' has failed", (await cluster.MgrpCephAsync("-s")).Output, StringComparison.Ordinal);
 
         cluster.WriteFile("faulty", "module.py", "from mgr_module import MgrModule\n\n\nclass Module(MgrModule):\n    pass\n");
