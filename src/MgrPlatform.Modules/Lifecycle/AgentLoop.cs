@@ -65,6 +65,11 @@ internal sealed partial class AgentLoop
                 _replies.AddSuspension(reply);
             }
 
+            if (input is ModuleInput.Reload or ModuleInput.Suspend)
+            {
+                _agent.NotifiedRun?.AbandonHungCall();
+            }
+
             Step(input);
             if (input is not (ModuleInput.Reload or ModuleInput.Attach or ModuleInput.Suspend))
             {

@@ -10,6 +10,9 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _heldCalls;
 
+    /// <summary>The number of calls that wait for a run to open.</summary>
+    public int Held => Volatile.Read(ref _heldCalls);
+
     /// <summary>The agent's loop calls it after each step, so that the held calls look for a run again.</summary>
     public void SignalChange() =>
         Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();

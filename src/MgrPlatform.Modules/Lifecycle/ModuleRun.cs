@@ -50,6 +50,7 @@ internal sealed class ModuleRun
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
+    private volatile HungCommand? _abandoned;
     private long _lastCommand;
     private int _enteredCalls;
     private int _waiting;
@@ -137,6 +138,23 @@ internal sealed class ModuleRun
     /// <summary>The commands and HTTP requests that the module is handling, oldest first.</summary>
     public IEnumerable<(string Name, TimeSpan Age)> CallsInProgress =>
         _inFlight.Values.OrderBy(static call => call.Started).Select(call => (call.Prefix, _time.GetElapsedTime(call.Started)));
+
+    /// <summary>The first of <see cref="CallsInProgress"/>, with the timestamp of its start.</summary>
+    public (string Name, long Started)? OldestCall =>
+        _inFlight.Values.MinBy(static call => call.Started) is { } oldest ? (oldest.Prefix, oldest.Started) : null;
+
+    /// <summary>The host's loop sets it while the oldest call hangs.</summary>
+    public HungCommand? Hung
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Whether a reload was requested while the oldest call was reported as hung. That reload does not wait for it.</summary>
+    public bool IsHungCallAbandoned => _abandoned is { } call && call.Started == OldestCall?.Started;
+
+    /// <inheritdoc cref="IsHungCallAbandoned"/>
+    public void AbandonHungCall() => _abandoned = Hung;
 
     /// <summary>Returns a token source that is cancelled when a call that starts now passes its deadline.</summary>
     public CancellationTokenSource StartDeadline() => new(Limits.CommandDeadline, _time);

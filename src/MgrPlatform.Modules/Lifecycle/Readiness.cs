@@ -41,6 +41,7 @@ internal sealed record Readiness(TimeSpan? ServingFor, string? Problem)
             _ when !env.Backend.EnabledModules.Contains(module) => $"module '{module}' is being disabled",
             _ when !isInstalled => $"module '{module}' still runs version {run!.Plugin.Version} instead of {installed!.Version}",
             _ when change is not null => $"module '{module}' has not got its new {(change.Data is null ? "options" : "data")} yet",
+            _ when agent.NotifiedRun?.Hung is { } hung => agent.AdaptHints($"module '{module}' {hung.Describe(module)}"),
             _ when snapshot.IsLoading => $"module '{module}' is being reloaded",
             _ when servingFor is null => $"module '{module}' has loaded, and starts when its previous run has exited",
             _ when snapshot.IsDoubted => $"module '{module}' was restarted after a failure, and has not served for long enough yet",

@@ -24,13 +24,14 @@ internal sealed class RunShutdown(ModuleAgent agent, HostEnvironment env)
         // A command at a breakpoint must not delay Ctrl-C. After a failover, those of Ceph's modules hang on their blocklisted clients.
         var isPaused = run is { IsDebugged: true, IsAttached: false } && reason != ShutdownReason.Reload;
         var isCutOff = run.Plugin.IsPartOfCeph && reason == ShutdownReason.Failover;
-        var timeout = isPaused || isCutOff ? ExitTimeout : env.Options.DrainTimeout;
+        var isOnlyHung = run is { IsHungCallAbandoned: true, InFlight: 1 };
+        var timeout = isPaused || isCutOff || isOnlyHung ? ExitTimeout : env.Options.DrainTimeout;
         var started = env.Time.GetTimestamp();
         while (!await run.DrainAsync(timeout))
         {
             var waited = env.Time.GetElapsedTime(started);
             var keepsWaiting = reason == ShutdownReason.Reload && waited < MaxDrainOf(run.Limits) && !run.IsDebugged && agent.TakesCalls;
-            if (!keepsWaiting || run.FindFault(env.Options) is not null)
+            if (!keepsWaiting || run.IsHungCallAbandoned || run.FindFault(env.Options) is not null)
             {
                 run.Interruption = $"it was shut down ({NameOf(reason)}) after waiting {waited.TotalSeconds:0} s for its commands";
                 return;

@@ -133,6 +133,9 @@ public sealed record ModuleHostOptions
     /// <summary>A module that has not finished with one notification for this long is named in health.</summary>
     public TimeSpan NotificationTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
+    /// <summary>The earliest time after which a command without a deadline is reported as hung.</summary>
+    public TimeSpan HungTimeout { get; init; } = TimeSpan.FromSeconds(60);
+
     /// <summary>Longest wait for commands in progress when a module is stopped. A reload waits until their deadline.</summary>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -32,6 +32,9 @@ class Session:
         self.results = results
         self.sent: set[str] = set()
         self._connections = [self.site.connect() for _ in range(-(-self.site.size.callers // _CALLERS_PER_CONNECTION))]
+        # The cluster log also has the health checks that clear before their step ends.
+        self.warnings: list[str] = []
+        self._connections[0].monitor_log("warn", lambda *entry: self.warnings.append(entry[-1].decode(errors="replace")), None)
 
     def step(self, name: str, action: Callable[[], Optional[Reply]]) -> None:
         """`action` returns the reply that is compared with the other manager's, if there is one."""

@@ -64,6 +64,7 @@ def run_all(session: Session) -> None:
     if dashboard:
         faults.run_failover_steps(session, dashboard)
         step("after the failover: no module has failed", partial(_check_modules, session))
+    step("no command was reported as hung", partial(_check_hung_commands, session))
 
 
 def _run_case(session: Session, case: cases.Case, values: dict[str, str]) -> Reply:
@@ -122,6 +123,14 @@ def _check_modules(session: Session) -> None:
                  if module["name"] in MODULES and (module["restarts"] or module["state"] != "running")]
     if problems:
         raise Wrong("; ".join(problems))
+
+
+def _check_hung_commands(session: Session) -> None:
+    raised = [line for line in session.warnings if line.startswith("Health check failed")]
+    if not raised:
+        raise Wrong("the cluster log has no health check, not even that for the posted crashes")
+    if hung := [line for line in raised if "MGR_MODULE_HUNG" in line]:
+        raise Wrong("; ".join(hung))
 
 
 def _check_coverage(session: Session) -> None:
