@@ -7,6 +7,7 @@ namespace MgrPlatform.Plugins.Diagnose;
 internal static class DiagnosisFindings
 {
     private const int MaxShownOfKind = 5;
+    private const int MaxDetailLines = 20;
     private const string BlindSpots = "Not examined: the clients' hosts, keys and caps, RBD locks, gateways, and most options.";
 
     /// <param name="showsAll">Whether to print every finding of a kind that has many.</param>
@@ -99,13 +100,20 @@ internal static class DiagnosisFindings
     public static string Scope(Diagnosis diagnosis) => $"Examined: {string.Join(", ", diagnosis.Examined.DefaultIfEmpty("nothing"))}.";
 
     public static IEnumerable<string> Details(Diagnosis diagnosis, string code) =>
-        diagnosis.HostsOf(code).Select(static host => $"On host {host.Key}: {string.Join(", ", host)}").Concat(diagnosis.DetailsOf(code));
+    [
+        .. Limit(diagnosis.HostsOf(code).Select(static host => $"On host {host.Key}: {string.Join(", ", host)}")),
+        .. Limit(diagnosis.DetailsOf(code)),
+    ];
+
+    private static List<string> Limit(IEnumerable<string> lines) => lines.ToList() is var all && all.Count > MaxDetailLines
+        ? [.. all[..(MaxDetailLines - 1)], $"... and {all.Count - MaxDetailLines + 1:N0} more; '-f json' lists all"]
+        : all;
 
     /// <summary>Whether it names the daemon or host that has failed, and not why.</summary>
     private static bool IsOnlyPlace(Finding finding) => finding.Id is "MON_NO_QUORUM" or "MON_DOWN" or "MON_ELECTIONS" or "MGR_DOWN"
         or "MGR_UNRESPONSIVE" or "MGR_RESTART_LOOP" or "OSD_DOWN" or "OSD_SILENT" or "OSD_CRASH_LOOP" or "OSD_FLAPPING" or "PEERING_BLOCKED"
         or "FS_NO_MDS" or "MDS_UNRESPONSIVE" or "MDS_RANK_DAMAGED" or "MDS_RECOVERY_STUCK" or "MDS_RESTART_LOOP" or "SLOW_OSD"
-        or "SLOW_HOST" or "SCRUB_COMMON_OSD" or "DAEMON_CRASH_LOOP" or "CRASH_COMMON_HOST";
+        or "SLOW_HOST" or "SCRUB_COMMON_OSD" or "DAEMON_CRASH_LOOP" or "CRASH_COMMON_HOST" or "MGR_MODULE_HUNG";
 
     private static IEnumerable<string> UnexplainedChecks(Diagnosis diagnosis) =>
         diagnosis.Unexplained.Select(static symptom => symptom.Id).Distinct();
@@ -124,7 +132,8 @@ internal static class DiagnosisFindings
         .. hidden.CountBy(static finding => finding.Id)
             .Select(static kind => $"... and {kind.Value:N0} more of {kind.Key}; '-f json' lists all"),
         .. diagnosis.Dismissed.GroupBy(static check => check.Value, static check => check.Key)
-            .SelectMany(same => Indent(diagnosis.DetailsOf(same)).Prepend(Line("DISMISSED", same.Key.IsExamined, same, same.Key.Reason))),
+            .SelectMany(same => Indent(Limit(diagnosis.DetailsOf(same)))
+                .Prepend(Line("DISMISSED", same.Key.IsExamined, same, same.Key.Reason))),
         .. diagnosis.Unexplained.GroupBy(static one => one.Id, static one => Line("UNEXPLAINED", one.IsExamined, [one.Id], one.Message))
             .SelectMany(group => group.Concat(Indent(Details(diagnosis, group.Key)))),
         .. diagnosis.Health?.Checks.Where(static check => check.Value.Muted)

@@ -11,7 +11,9 @@ internal static class Fixes
     /// <param name="findings">In the order in which they are printed.</param>
     public static async Task ReviewAsync(List<Finding> findings, ClusterData cluster)
     {
-        var entries = findings.Index().Where(static entry => entry.Item.Fix is not null).ToList();
+        // The model knows only Ceph's commands, and 'module profile' changes nothing.
+        var entries = findings.Index()
+            .Where(static entry => entry.Item is { Fix: not null, Id: not Monitors.ManagerAnalysis.HungId }).ToList();
         if (entries.Count == 0)
         {
             return;

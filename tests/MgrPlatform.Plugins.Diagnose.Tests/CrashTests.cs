@@ -1,10 +1,13 @@
 using System.Text.Json;
 using MgrPlatform.Plugins.Diagnose.Crashes;
+using MgrPlatform.PluginSdk.Documents;
 
 namespace MgrPlatform.Plugins.Diagnose.Tests;
 
 public sealed class CrashTests
 {
+    private const string ModuleCheck = "RECENT_MGR_MODULE_CRASH";
+
     private static readonly DateTimeOffset Now = new(2026, 12, 30, 10, 0, 0, TimeSpan.Zero);
 
     [Theory]
@@ -20,17 +23,65 @@ public sealed class CrashTests
         Assert.Empty(Explain(crashes, Now.AddDays(2)));
     }
 
-    [Fact]
-    public void The_crash_of_a_module_is_named_and_not_dismissed()
+    [Theory]
+    [InlineData("RECENT_CRASH")]
+    [InlineData(ModuleCheck)]
+    public void The_crashes_of_a_module_are_grouped_by_exception(string check)
     {
-        var list = JsonElement.Parse("""[{"crash_id": "c", "timestamp": "2026-12-30T09:30:00Z", "mgr_module": "m"}]""");
-        var diagnosis = new Diagnosis();
+        var diagnosis = Raise(check);
+        string[] exceptions = ["A", .. Enumerable.Repeat("KeyError", 2000), "B", "C", "D"];
 
-        CrashAnalysis.Explain(Crash.ReadNew(list), [], Now, diagnosis);
+        CrashAnalysis.Explain([.. exceptions.Select(static (exception, id) => OfModule(id, exception))], [], Now, diagnosis);
+        diagnosis.AccountForHealthChecks();
 
-        var symptom = Assert.Single(diagnosis.Unexplained);
-        Assert.Equal(new("RECENT_CRASH", "The manager module m crashed, last 30 minutes ago. See 'ceph crash info c'."), symptom);
+        var finding = Assert.Single(diagnosis.Findings);
+        Assert.Equal(("MGR_MODULE_CRASH", "m", "ceph crash info 1"), (finding.Id, finding.Subject, finding.Fix));
+        Assert.Equal("KeyError has 2,000 reports in 24 hours, the last 30 minutes ago in serve.", finding.Evidence[0]);
+        Assert.Equal(["2 more reports have other exceptions."], finding.Evidence.Skip(3));
+        Assert.Equal([check], finding.Explains);
+        Assert.Empty(diagnosis.Unexplained);
     }
+
+    [Fact]
+    public void The_crash_of_a_failed_module_is_no_second_cause()
+    {
+        var diagnosis = Raise(ModuleCheck);
+        diagnosis.Findings.Add(new Finding("MGR_MODULE_FAILED", Harm.Slowness, "m", ""));
+
+        CrashAnalysis.Explain([OfModule(0, "KeyError")], [], Now, diagnosis);
+        diagnosis.AccountForHealthChecks();
+
+        Assert.Equal("Found 1 cause.", DiagnosisFindings.Summary(diagnosis));
+    }
+
+    [Fact]
+    public void Old_crashes_of_modules_are_dismissed_although_a_daemon_has_crashed_since()
+    {
+        var diagnosis = Raise("RECENT_CRASH", ModuleCheck);
+
+        CrashAnalysis.Explain([new("c", "osd.1", Now.AddDays(3), "", "", ""), OfModule(0, "KeyError")], [], Now.AddDays(3), diagnosis);
+        diagnosis.AccountForHealthChecks();
+
+        Assert.Equal("RECENT_CRASH", Assert.Single(diagnosis.Unexplained).Id);
+        Assert.Equal("The newest crash report is from 3 days ago, which is more than a day.", diagnosis.Dismissed[ModuleCheck].Reason);
+    }
+
+    private static Diagnosis Raise(params string[] codes) => new()
+    {
+        Health = new HealthReport { Checks = codes.ToDictionary(static code => code, static _ => new HealthReportCheck()) },
+    };
+
+    private static Crash OfModule(int id, string exception) => Crash.ReadNew(JsonSerializer.SerializeToElement(new[]
+    {
+        new
+        {
+            crash_id = $"{id}",
+            timestamp = "2026-12-30T09:30:00Z",
+            mgr_module = "m",
+            mgr_module_caller = "serve",
+            mgr_python_exception = exception,
+        },
+    }))[0];
 
     private static List<string> Explain(string[] crashes, DateTimeOffset now)
     {

@@ -65,6 +65,27 @@ public sealed class HealthAccountTests
         Assert.Equal("The cause of A and B is not known.", DiagnosisFindings.Of(diagnosis, showsAll: false).Incomplete);
     }
 
+    [Fact]
+    public void Every_examined_check_is_one_that_Ceph_or_mgrp_raises()
+    {
+        string[] own = ["MGR_MONITORS_UNREACHABLE", "MGR_MODULE_HUNG", "DIAGNOSE_SLOW_OSD"];
+
+        Assert.Equal(own, DiagnoseModule.HealthChecks.Split('|').Except(Read("check")));
+    }
+
+    [Theory]
+    [InlineData("RECENT_MGR_MODULE_CRASH")]
+    [InlineData("POOL_APP_NOT_ENABLED")]
+    public void The_details_of_a_check_are_limited(string code)
+    {
+        var json = JsonSerializer.Serialize(new { detail = Enumerable.Range(0, 1000).Select(static line => new { message = $"{line}" }) });
+        var check = JsonSerializer.Deserialize<HealthReportCheck>(json, JsonSerializerOptions.Web)!;
+        var checks = new Dictionary<string, HealthReportCheck> { [code] = check };
+        var diagnosis = new Diagnosis { Health = new HealthReport { Checks = checks } };
+
+        Assert.Equal(["  18", "  ... and 981 more; '-f json' lists all"], Notes(diagnosis)[19..]);
+    }
+
     private static IEnumerable<string> Read(string kind) => File.ReadLines(Path.Combine(AppContext.BaseDirectory, "ceph-symptoms.tsv"))
         .Select(static line => line.Split('\t'))
         .Where(row => row[0] == kind)

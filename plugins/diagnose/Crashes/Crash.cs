@@ -8,6 +8,14 @@ internal sealed record Crash(string Id, string Daemon, DateTimeOffset Time, stri
     /// <summary>The manager module that raised an exception. The daemon itself has not crashed then.</summary>
     public string Module { get; init; } = "";
 
+    /// <summary>The type of the module's exception.</summary>
+    public string Exception { get; init; } = "";
+
+    /// <summary>What the manager had called in the module.</summary>
+    public string Caller { get; init; } = "";
+
+    public string InfoCommand => Wording.Ceph("crash info", Id);
+
     /// <summary>The newest comes first.</summary>
     public static List<Crash> ReadNew(JsonElement list) => [.. list.Items()
         .Where(static entry => entry.Text("archived").Length == 0)
@@ -17,6 +25,11 @@ internal sealed record Crash(string Id, string Daemon, DateTimeOffset Time, stri
             CephTime.Parse(entry.Text("timestamp")) ?? default,
             entry.Text("stack_sig"),
             entry.Text("utsname_hostname"),
-            entry.Text("ceph_version")) { Module = entry.Text("mgr_module") })
+            entry.Text("ceph_version"))
+        {
+            Module = entry.Text("mgr_module"),
+            Exception = entry.Text("mgr_python_exception"),
+            Caller = entry.Text("mgr_module_caller"),
+        })
         .OrderByDescending(static crash => crash.Time)];
 }

@@ -7,6 +7,10 @@ namespace MgrPlatform.Plugins.Diagnose.Crashes;
 internal sealed class CrashAnalysis : IAnalysis
 {
     private const string Check = "RECENT_CRASH";
+
+    /// <summary>Ceph 16.2 lacks it, and counts the exceptions of modules in <see cref="Check"/>.</summary>
+    private const string ModuleCheck = "RECENT_MGR_MODULE_CRASH";
+
     private const int MinCrashesInLoop = 3;
 
     private static readonly TimeSpan Window = TimeSpan.FromDays(1);
@@ -15,7 +19,8 @@ internal sealed class CrashAnalysis : IAnalysis
 
     public async Task RunAsync(ClusterData cluster, Diagnosis diagnosis)
     {
-        if (!(await cluster.GetHealthAsync()).Checks.ContainsKey(Check))
+        var checks = (await cluster.GetHealthAsync()).Checks;
+        if (!checks.ContainsKey(Check) && !checks.ContainsKey(ModuleCheck))
         {
             return;
         }
@@ -57,16 +62,19 @@ internal sealed class CrashAnalysis : IAnalysis
             Report("DAEMON_CRASH_LOOP", crashes.Key, crashes, "again and again", "Read the backtrace and the log before the next restart.");
         }
 
-        ListAsUnexplained(open, Wording.List(Daemons(open)));
-        var modules = ofModule[true].Select(static crash => crash.Module).Distinct();
-        ListAsUnexplained([.. ofModule[true]], $"The manager {Wording.Named("module", modules)}");
-        if (all is [var latest, ..])
+        if (open is [var newest, ..])
         {
-            diagnosis.RuleOut($"The newest crash report is from {Wording.Ago(latest.Time, now)}, which is more than a day.", Check);
+            var message = $"{Wording.List(Daemons(open))} crashed, last {Wording.Ago(newest.Time, now)}. See '{newest.InfoCommand}'.";
+            diagnosis.Unexplained.Add(new Symptom(Check, message));
         }
 
-        void ListAsUnexplained(List<Crash> crashes, string names) => diagnosis.Unexplained.AddRange(crashes.Take(1)
-            .Select(newest => new Symptom(Check, $"{names} crashed, last {Wording.Ago(newest.Time, now)}. See '{Info(newest)}'.")));
+        var moduleCheck = diagnosis.Health?.Checks.ContainsKey(ModuleCheck) == true ? ModuleCheck : Check;
+        ModuleCrashes.Explain(ofModule[true], moduleCheck, now, diagnosis);
+        foreach (var crashes in all.GroupBy(crash => crash.Module.Length > 0 ? moduleCheck : Check))
+        {
+            var age = Wording.Ago(crashes.First().Time, now);
+            diagnosis.RuleOut($"The newest crash report is from {age}, which is more than a day.", crashes.Key);
+        }
 
         List<IGrouping<string, Crash>> Shared(Func<Crash, string> key) =>
             [.. open.GroupBy(key).Where(static crashes => crashes.Key.Length > 0 && Daemons(crashes).Count > 1)];
@@ -79,13 +87,11 @@ internal sealed class CrashAnalysis : IAnalysis
             {
                 Evidence = [$"There were {crashes.Count():N0} crashes in 24 hours, the last {Wording.Ago(last.Time, now)}."],
                 Advice = advice,
-                Fix = Info(last),
+                Fix = last.InfoCommand,
                 Explains = [Check],
             });
         }
     }
-
-    private static string Info(Crash crash) => Wording.Ceph("crash info", crash.Id);
 
     private static List<string> Daemons(IEnumerable<Crash> crashes) =>
         [.. crashes.Select(static crash => crash.Daemon).Distinct().Order(StringComparer.Ordinal)];

@@ -7,6 +7,9 @@ namespace MgrPlatform.Plugins.Diagnose.Monitors;
 /// <summary>Checks that a manager is active, that it responds, that its modules run, and that the OSDs report to it.</summary>
 internal sealed partial class ManagerAnalysis : IAnalysis
 {
+    public const string ModuleFailedId = "MGR_MODULE_FAILED";
+    public const string HungId = "MGR_MODULE_HUNG";
+
     private const string Affects = "PG states, usage and metrics are stale, and manager commands fail. Client I/O continues.";
 
     private static readonly string[] ModuleChecks = ["MGR_MODULE_ERROR", "MGR_MODULE_DEPENDENCY"];
@@ -17,6 +20,7 @@ internal sealed partial class ManagerAnalysis : IAnalysis
     public async Task RunAsync(ClusterData cluster, Diagnosis diagnosis)
     {
         diagnosis.Findings.AddRange(ModuleChecks.SelectMany(code => FindFailedModules(diagnosis, code)));
+        diagnosis.Findings.AddRange(FindHungModules(diagnosis));
         if (!await cluster.IsLiveAsync())
         {
             diagnosis.Findings.AddRange(diagnosis.Health?.Checks.ContainsKey("MGR_DOWN") == true ? [DescribeAbsent()] : []);
@@ -140,16 +144,35 @@ internal sealed partial class ManagerAnalysis : IAnalysis
         let module = match.Groups["name"].Value
         let isBlocked = match.Groups["blocked"].Success
         let state = isBlocked ? "is blocked" : "has failed"
-        select new Finding("MGR_MODULE_FAILED", Harm.Slowness, module, $"The manager module {module} {state}.")
+        select new Finding(ModuleFailedId, Harm.Slowness, module, $"The manager module {module} {state}.")
         {
             Evidence = [detail.ReplaceLineEndings(" ")],
             Affects = "The module's commands and background work do not run. Client I/O continues.",
             Advice = isBlocked ? "Fix what blocks it. The manager then starts it automatically."
                 : code == "MGR_MODULE_DEPENDENCY"
-                ? "Install what the module needs on the managers' hosts and restart them, or disable the module."
+                ? "Install what the module needs on the managers' hosts, or fix the error in the evidence. "
+                    + "Then restart the module or the manager, or else disable the module."
                 : "The manager's log has the full error. Fix its cause, and then restart the module or the manager.",
             Explains = [code],
         };
+
+    private static IEnumerable<Finding> FindHungModules(Diagnosis diagnosis) =>
+        from detail in diagnosis.DetailsOf(HungId)
+        let match = HungPattern().Match(detail)
+        where match.Success
+        let module = match.Groups["name"].Value
+        select new Finding(HungId, Harm.Slowness, module, $"A command of the manager module {module} hangs.")
+        {
+            Evidence = [match.Value],
+            Affects = "The module's other commands may wait behind it. Client I/O continues.",
+            Advice = "The module's stacks show what it waits for, often an MDS or an OSD. Fix that first. "
+                + "Reloading the module aborts the command, which may have been partly applied.",
+            Fix = Wording.Ceph("module profile", module, "stacks"),
+            Explains = [HungId],
+        };
+
+    [GeneratedRegex("^Module '(?<name>[^']+)' [^;]+")]
+    private static partial Regex HungPattern();
 
     [GeneratedRegex("^Module '(?<name>[^']+)' (has failed|(?<blocked>cannot start))")]
     private static partial Regex ModulePattern();

@@ -82,6 +82,14 @@ public sealed class ManagerAnalysisTests
     }
 
     [Fact]
+    public async Task A_module_whose_command_hangs_is_named()
+    {
+        _cluster.Raise("MGR_MODULE_HUNG", "Module 'volumes' has been running the command 'fs volume ls' for 2 min");
+
+        Assert.Equal("MGR_MODULE_HUNG volumes", await _cluster.RunAsync(new ManagerAnalysis()));
+    }
+
+    [Fact]
     public async Task Each_failed_module_is_named()
     {
         _cluster.Raise("MGR_MODULE_ERROR", "Module 'devicehealth' has failed: disk I/O error");
