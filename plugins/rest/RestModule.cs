@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Runtime.InteropServices;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.Plugins.Rest.Certificates;
 using MgrPlatform.Plugins.Rest.Commands;
 using MgrPlatform.Plugins.Rest.Events;
 using MgrPlatform.Plugins.Rest.History;
@@ -54,12 +53,24 @@ public sealed partial class RestModule : ServerModule
         SeeAlso = ["server_port"])]
     public bool FindPort { get; private set; }
 
+    /// <summary>The names of the service.</summary>
+    [ModuleOption(
+        Description = "Additional host names and IP addresses for the generated certificate, separated by commas",
+        SeeAlso = ["public_url"])]
+    public string ServerNames { get; private set; } = "";
+
+    /// <summary>The URL that clients use.</summary>
+    [ModuleOption(
+        Description = "URL to announce instead of the active manager's, such as that of a load balancer: https://HOST[:PORT]",
+        SeeAlso = ["server_names"])]
+    public string PublicUrl { get; private set; } = "";
+
     /// <summary>HTTPS or plain HTTP.</summary>
     [ModuleOption(Description = "Serve HTTPS; false serves plain HTTP, which sends API keys unencrypted")]
     public bool Ssl { get; private set; } = true;
 
     /// <summary>The operator's certificate.</summary>
-    [ModuleOption(Description = "PEM file with the certificate chain; if empty, a self-signed one is generated", SeeAlso = ["key_file"])]
+    [ModuleOption(Description = "PEM file with the certificate chain; if empty, one is generated", SeeAlso = ["key_file"])]
     public string CrtFile { get; private set; } = "";
 
     /// <summary>The operator's private key.</summary>
@@ -112,6 +123,8 @@ public sealed partial class RestModule : ServerModule
     private ServerSettings Settings() =>
         new(ServerAddr, ServerPort, FindPort && Host.Options.Find("server_port") is null, Ssl, CrtFile, KeyFile);
 
+    private ServerNames Names() => new(Settings().Host, ServerNames, PublicUrl);
+
     private async Task ServeOnceAsync(ServerSettings settings, Task changed, CancellationToken cancellationToken)
     {
         using var ending = new CancellationTokenSource(); // Not linked, because requests are still handled while the module stops.
@@ -120,7 +133,7 @@ public sealed partial class RestModule : ServerModule
         try
         {
             var address = await settings.ResolveAsync(cancellationToken);
-            Task<CertificatePem> GenerateAsync(CancellationToken token) => GeneratedCertificate.GetAsync(Host, settings.Host, token);
+            Task<CertificatePem> GenerateAsync(CancellationToken token) => Generated.GetAsync(Names(), token);
             var certificate = settings.Ssl ? new ServerCertificate(settings.Files, LastCertificate, GenerateAsync, Log) : null;
             if (certificate is not null)
             {
@@ -139,7 +152,7 @@ public sealed partial class RestModule : ServerModule
             try
             {
                 await PublishAsync(settings, address, server.Port, cancellationToken);
-                await UntilOtherSettingsAsync(settings, address, changed, cancellationToken);
+                await UntilOtherSettingsAsync(settings, address, server.Port, changed, cancellationToken);
             }
             finally
             {
@@ -172,13 +185,24 @@ public sealed partial class RestModule : ServerModule
 
     private async Task PublishAsync(ServerSettings settings, IPAddress address, int port, CancellationToken cancellationToken)
     {
-        var uri = settings.Uri(port);
         _problem = "";
         await KeepPortAsync(settings, port, cancellationToken);
         await Host.Health.SetAsync(AuthCheck(address), cancellationToken);
+        await AnnounceAsync(settings.Uri(port), cancellationToken);
+        Log.LogInformation("Listening on {Uri}", settings.Uri(port));
+    }
+
+    private async Task AnnounceAsync(Uri own, CancellationToken cancellationToken)
+    {
+        var names = Names();
+        foreach (var problem in names.Problems)
+        {
+            Log.LogWarning("{Problem}", problem);
+        }
+
+        var uri = names.PublicUrl ?? own;
         await Host.SetServiceUriAsync("console", new Uri(uri, ConsoleFiles.Root), cancellationToken);
         await Host.SetUriAsync(uri, cancellationToken);
-        Log.LogInformation("Listening on {Uri}", uri);
     }
 
     private async Task ReportAsync(string problem, CancellationToken cancellationToken)
@@ -192,7 +216,7 @@ public sealed partial class RestModule : ServerModule
     }
 
     private async Task UntilOtherSettingsAsync(
-        ServerSettings settings, IPAddress address, Task changed, CancellationToken cancellationToken)
+        ServerSettings settings, IPAddress address, int port, Task changed, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -205,6 +229,7 @@ public sealed partial class RestModule : ServerModule
 
             await FollowAuthOptionAsync(cancellationToken);
             await Host.Health.SetAsync(AuthCheck(address), cancellationToken);
+            await AnnounceAsync(settings.Uri(port), cancellationToken);
         }
     }
 
@@ -261,7 +286,8 @@ public sealed partial class RestModule : ServerModule
     {
         var failures = new FailureLimiter(Host.Time, Log);
         var cli = (await ModuleFeatures.ReadAsync(new ClusterView(Host), cancellationToken)).PublicCli;
-        var gatekeeper = new Gatekeeper(Keys, failures, () => Auth.IsEnabled, () => $"{settings.Host},{AllowedHosts}") { Cli = cli };
+        string KnownHosts() => string.Join(',', [settings.Host, AllowedHosts, .. Names().Service]);
+        var gatekeeper = new Gatekeeper(Keys, failures, () => Auth.IsEnabled, KnownHosts) { Cli = cli };
         var console = new ConsoleFiles(Path.Combine(Host.Identity.PluginPath, "console"));
         var began = Host.Time.GetTimestamp();
         var ports = new PortChoice(settings, Host.Store.Get(PortKey));

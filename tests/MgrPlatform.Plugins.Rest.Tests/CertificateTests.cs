@@ -93,8 +93,7 @@ public sealed class CertificateTests : IDisposable
     {
         var first = await GenerateAsync(static setup => setup.Options["server_addr"] = "127.0.0.2");
 
-        var second = await GenerateAsync(setup =>
-            (setup.Options["server_addr"], setup.Store["crt"], setup.Store["key"]) = ("127.0.0.3", first["crt"], first["key"]));
+        var second = await GenerateAsync(static setup => setup.Options["server_addr"] = "127.0.0.3", first);
 
         using var certificate = X509Certificate2.CreateFromPem(second["crt"]);
         Assert.True(certificate.MatchesHostname("127.0.0.2") && certificate.MatchesHostname("127.0.0.3"));
@@ -107,8 +106,7 @@ public sealed class CertificateTests : IDisposable
         var first = await GenerateAsync(setup => setup.Time = _time);
         _time.Advance(TimeSpan.FromDays(800));
 
-        var second = await GenerateAsync(setup =>
-            (setup.Time, setup.Store["crt"], setup.Store["key"]) = (_time, first["crt"], first["key"]));
+        var second = await GenerateAsync(setup => setup.Time = _time, first);
 
         using var certificate = X509Certificate2.CreateFromPem(second["crt"]);
         Assert.InRange((certificate.NotAfter - _time.GetUtcNow()).TotalDays, 365, 825);
@@ -121,14 +119,16 @@ public sealed class CertificateTests : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static async Task<IDictionary<string, string>> GenerateAsync(Action<FakeHostSetup> change)
+    private static async Task<IDictionary<string, string>> GenerateAsync(
+        Action<FakeHostSetup> change, IDictionary<string, string>? store = null)
     {
         FakeHostSetup? used = null;
         await using var rest = await RestFixture.StartAsync(setup =>
         {
             setup.Options["ssl"] = "true";
+            store?.ToList().ForEach(setup.Store.Add);
             change(used = setup);
-        });
+        }, withKey: false);
         return used!.Store;
     }
 

@@ -3,108 +3,233 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MgrPlatform.Plugins.Rest.Server;
 using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Plugins.Rest.Certificates;
 
-/// <summary>The self-signed certificate that all managers share. It is kept in the module's store.</summary>
-internal static class GeneratedCertificate
+/// <summary>
+/// The certificate that all managers share, in the module's store. The stored certificate itself shows whether the cluster uses a CA,
+/// so a manager never changes what clients trust because of what another version has written.
+/// </summary>
+/// <remarks>
+/// The keys are written one at a time, in the order CA, certificate, private key. A private key without a certificate therefore means
+/// that the operator has removed the certificate. A transaction would keep a manager of 0.10.0 from starting the module.
+/// </remarks>
+internal sealed class GeneratedCertificate(ModuleHost host, ILogger log)
 {
     private const string CertificateKey = "crt";
     private const string PrivateKeyKey = "key"; // A secret: never logged, never returned.
     private const string Organization = "O=MgrPlatform";
-    private const int MaxNames = 100;
 
-    // macOS and iOS reject a server certificate that is valid for more than 825 days.
-    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(820);
-    private static readonly TimeSpan RenewBefore = TimeSpan.FromDays(30);
+    // Clients need the new file after this renewal, so it happens late.
+    private static readonly TimeSpan RenewSelfSignedBefore = TimeSpan.FromDays(30);
 
-    /// <summary>
-    /// Returns the stored certificate. It is issued again, with the same key, when it is about to expire or does not name
-    /// <paramref name="serverHost"/>.
-    /// </summary>
-    public static async Task<CertificatePem> GetAsync(ModuleHost host, string serverHost, CancellationToken cancellationToken)
-    {
-        var pem = new CertificatePem(host.Store.Get(CertificateKey) ?? "", host.Store.Get(PrivateKeyKey) ?? "");
-        using var stored = Parse(pem);
-        var isGenerated = stored?.Subject.Contains(Organization, StringComparison.Ordinal) == true;
-        var names = isGenerated ? NamesOf(stored!) : [];
-        var lacksName = isGenerated && IsValidName(serverHost) && !names.Contains(Normalize(serverHost));
-        if (stored is not null && !lacksName && stored.NotAfter.ToUniversalTime() - RenewBefore > host.Time.GetUtcNow().UtcDateTime)
-        {
-            return pem;
-        }
+    // Long before a manager of 0.10.0 would replace the certificate with a self-signed one.
+    private static readonly TimeSpan RenewBefore = TimeSpan.FromDays(180);
+    private static readonly TimeSpan RenewalTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CreationTimeout = TimeSpan.FromSeconds(30);
 
-        // Naming the standbys now means that a failover does not change the certificate that clients have pinned.
-        string[] wanted = [serverHost, "localhost", "127.0.0.1", "::1", Dns.GetHostName(), .. await ManagersAsync(host, cancellationToken)];
-        using var key = (isGenerated ? stored!.GetECDsaPrivateKey() : null) ?? ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var created = Create(key, wanted.Where(IsValidName).Select(Normalize).Union(names).Take(MaxNames), host.Time.GetUtcNow());
-        pem = new CertificatePem(created.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
-        await host.Store.SetAsync(PrivateKeyKey, pem.Key, cancellationToken);
-        await host.Store.SetAsync(CertificateKey, pem.Chain, cancellationToken);
-        return pem;
-    }
+    private readonly Lock _gate = new();
+    private Task _updating = Task.CompletedTask;
+    private string _lastWarning = "";
 
-    private static X509Certificate2? Parse(CertificatePem pem)
+    private CertificatePem Stored => new(host.Store.Get(CertificateKey) ?? "", host.Store.Get(PrivateKeyKey) ?? "");
+
+    /// <summary>Returns the certificate, after creating or renewing it. A renewal does not wait long for the monitors.</summary>
+    /// <exception cref="UnusableSettingsException">There is no certificate, and none can be stored.</exception>
+    public async Task<CertificatePem> GetAsync(ServerNames names, CancellationToken cancellationToken)
     {
         try
         {
-            return X509Certificate2.CreateFromPem(pem.Chain, pem.Key);
+            var timeout = IsUsable(Stored) ? RenewalTimeout : CreationTimeout;
+            await BeginUpdate(names, isSwitch: false).WaitAsync(timeout, host.Time, cancellationToken);
+            return Stored;
         }
-        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        catch (Exception error) when (error is TimeoutException or ModuleCallException or UnusableSettingsException)
         {
-            return null; // None is stored yet, or a manager stopped between writing the key and the certificate.
+            var (pem, reason) = (Stored, error is TimeoutException ? "the monitors have not stored it yet" : error.Message);
+            if (!IsUsable(pem))
+            {
+                throw new UnusableSettingsException($"cannot create a certificate: {reason}");
+            }
+
+            WarnOnce($"Cannot renew the certificate: {reason}");
+            return pem;
         }
     }
 
-    private static bool IsValidName(string name) => Uri.CheckHostName(name) != UriHostNameType.Unknown && System.Text.Ascii.IsValid(name);
+    /// <summary>Lets the CA sign the server's key.</summary>
+    /// <returns>False if it has already done so.</returns>
+    public async Task<bool> UseAuthorityAsync(ServerNames names, CancellationToken cancellationToken)
+    {
+        var wasSigned = FindIssuerKey() is not null;
+        while (FindIssuerKey() is null)
+        {
+            await BeginUpdate(names, isSwitch: true).WaitAsync(cancellationToken);
+        }
 
-    /// <summary>The spelling that is read back from a certificate: lower case, and an IPv6 address without its scope.</summary>
-    private static string Normalize(string name) =>
-        IPAddress.TryParse(name, out var address) ? new IPAddress(address.GetAddressBytes()).ToString() : name.ToLowerInvariant();
+        return !wasSigned;
+    }
 
-    private static List<string> NamesOf(X509Certificate2 certificate) =>
-    [
-        .. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
-            .SelectMany(static names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(static ip => ip.ToString())))
-            .Select(Normalize),
-    ];
+    /// <summary>The PEM certificates that a client must trust. Before the switch to the CA, they are valid for both sides of it.</summary>
+    public (string Certificates, bool UsesAuthority) ReadTrusted()
+    {
+        X509Certificate2Collection chain = [];
+        chain.ImportFromPem(Stored.Chain);
+        var usesAuthority = FindIssuerKey() is not null;
+        List<string> trusted = [.. chain.Skip(usesAuthority && chain.Count > 1 ? 1 : 0).Select(static one => one.ExportCertificatePem())];
+        if (!usesAuthority && CertificateAuthority.FindNewest(host.Store) is { } next)
+        {
+            trusted.Add(next.Certificate);
+        }
 
-    /// <summary>The host name of each known manager, and the address that it is configured to listen on.</summary>
-    private static async Task<List<string>> ManagersAsync(ModuleHost host, CancellationToken cancellationToken)
+        return (string.Concat(trusted.Select(static pem => pem + "\n")), usesAuthority);
+    }
+
+    private static X509Certificate2? Parse(Func<X509Certificate2> parse)
+    {
+        try
+        {
+            return parse();
+        }
+        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    private static X509Certificate2? ParseWithKey(CertificatePem pem) => Parse(() => X509Certificate2.CreateFromPem(pem.Chain, pem.Key));
+
+    private static bool IsUsable(CertificatePem pem)
+    {
+        using var certificate = ParseWithKey(pem);
+        return certificate is not null;
+    }
+
+    private string? FindIssuerKey()
+    {
+        using var certificate = Parse(() => X509Certificate2.CreateFromPem(Stored.Chain));
+        return certificate is null ? null : CertificateAuthority.StoreKeyOfIssuer(certificate);
+    }
+
+    /// <summary>An update is never cancelled or repeated while it waits, so a monitor outage does not pile up writes.</summary>
+    private Task BeginUpdate(ServerNames names, bool isSwitch)
+    {
+        lock (_gate)
+        {
+            return _updating = _updating.IsCompleted ? UpdateAsync(names, isSwitch) : _updating;
+        }
+    }
+
+    private async Task UpdateAsync(ServerNames names, bool isSwitch)
+    {
+        using var stored = ParseWithKey(Stored);
+        if (stored is null)
+        {
+            await CreateAsync(names);
+        }
+        else if (CertificateAuthority.StoreKeyOfIssuer(stored) is null && !isSwitch)
+        {
+            await KeepWithoutAuthorityAsync(stored, names);
+        }
+        else if (isSwitch || IsDue(stored, RenewBefore) || stored.NotBefore.ToUniversalTime() > host.Time.GetUtcNow().UtcDateTime)
+        {
+            await IssueAsync(stored.PublicKey, names, kept: isSwitch ? ServerProfile.NamesOf(stored) : []);
+        }
+        else if (names.Required.Except(ServerProfile.NamesOf(stored)).Any())
+        {
+            await IssueAsync(stored.PublicKey, names, kept: ServerProfile.NamesOf(stored));
+        }
+    }
+
+    private async Task CreateAsync(ServerNames names)
+    {
+        if (host.Store.Get(CertificateKey) is null && host.Store.Get(PrivateKeyKey) is not null)
+        {
+            // This is the way to revoke a leaked key. The old certificate would stay valid as long as clients trust its CA.
+            log.LogWarning("mgr/rest/crt was removed, so the CA and the private key are replaced; clients need the new CA");
+            await CertificateAuthority.RemoveAllAsync(host.Store);
+            await host.Store.RemoveAsync(PrivateKeyKey, CancellationToken.None);
+        }
+
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        await IssueAsync(new PublicKey(key), names, kept: []);
+        await host.Store.SetAsync(PrivateKeyKey, key.ExportPkcs8PrivateKeyPem(), CancellationToken.None);
+    }
+
+    private async Task IssueAsync(PublicKey key, ServerNames names, string[] kept)
+    {
+        var authority = FindIssuerKey() is { } issuer
+            ? CertificateAuthority.Find(host.Store, issuer) ?? throw new UnusableSettingsException(
+                $"its CA in mgr/rest/{issuer} is missing, damaged or of a later format; restore that key or upgrade mgrp, "
+                    + "or replace the CA with 'ceph config-key rm mgr/rest/crt'")
+            : await FindOrCreateAuthorityAsync();
+        var chain = authority.Issue(key, [.. names.Required, .. await ListManagersAsync(), .. kept], host.Time.GetUtcNow());
+        await host.Store.SetAsync(CertificateKey, chain, CancellationToken.None);
+    }
+
+    /// <summary>Clients trust this very certificate, so it is replaced only if it expires or lacks the active manager's address.</summary>
+    private async Task KeepWithoutAuthorityAsync(X509Certificate2 stored, ServerNames names)
+    {
+        var present = ServerProfile.NamesOf(stored);
+        var isDue = IsDue(stored, RenewSelfSignedBefore);
+        using var key = stored.Subject.Contains(Organization, StringComparison.Ordinal) ? stored.GetECDsaPrivateKey() : null;
+        if (key is not null && (isDue || (ServerProfile.Normalize(names.Host) is { } own && !present.Contains(own))))
+        {
+            var request = new CertificateRequest($"CN={Dns.GetHostName()},{Organization}", key, HashAlgorithmName.SHA256);
+            ServerProfile.AddTo(request, [.. names.Required, .. await ListManagersAsync(), .. present]);
+            var now = host.Time.GetUtcNow();
+            using var created = request.CreateSelfSigned(now - ServerProfile.ClockTolerance, now + ServerProfile.Lifetime);
+            await host.Store.SetAsync(CertificateKey, created.ExportCertificatePem(), CancellationToken.None);
+            log.LogWarning("Replaced the self-signed certificate, so clients need the new file; 'ceph rest cert use-ca' prevents this");
+        }
+        else if (isDue)
+        {
+            await IssueAsync(stored.PublicKey, names, present); // Only its issuer can renew a certificate that the operator has stored.
+        }
+        else if (names.Service.Except(present).ToList() is [_, ..] missing)
+        {
+            WarnOnce($"The certificate lacks {string.Join(", ", missing)}, and is kept because clients trust it; "
+                + "give them the output of 'ceph rest cert show', and then run 'ceph rest cert use-ca'");
+        }
+
+        await FindOrCreateAuthorityAsync(); // Clients can then get it before the switch.
+    }
+
+    private async Task<CertificateAuthority> FindOrCreateAuthorityAsync() =>
+        CertificateAuthority.FindNewest(host.Store) ?? await CertificateAuthority.CreateAsync(host.Store, host.Time.GetUtcNow());
+
+    private bool IsDue(X509Certificate2 certificate, TimeSpan margin) =>
+        certificate.NotAfter.ToUniversalTime() - margin <= host.Time.GetUtcNow().UtcDateTime;
+
+    /// <summary>The host names and listen addresses of the known managers, so that most failovers need no new certificate.</summary>
+    private async Task<List<string>> ListManagersAsync()
     {
         List<string> names = [];
-        foreach (var (daemon, hostname) in await new ClusterView(host).HostnamesAsync(cancellationToken))
+        try
         {
-            if (daemon.Split('.', 2) is ["mgr", var id])
+            foreach (var (daemon, hostname) in await new ClusterView(host).HostnamesAsync(CancellationToken.None))
             {
-                var address = host.Options.FindCommon($"{id}/server_addr") ?? host.Options.FindCommon("server_addr") ?? "";
-                names.AddRange([hostname, ServerSettings.HostOf(address) ?? hostname]);
+                if (daemon.Split('.', 2) is ["mgr", var id])
+                {
+                    var address = host.Options.FindCommon($"{id}/server_addr") ?? host.Options.FindCommon("server_addr") ?? "";
+                    names.AddRange([hostname, ServerSettings.HostOf(address) ?? hostname]);
+                }
             }
+        }
+        catch (ModuleCallException error)
+        {
+            log.LogInformation("Cannot list the managers, so each adds its name when it becomes active: {Reason}", error.Message);
         }
 
         return names;
     }
 
-    private static X509Certificate2 Create(ECDsa key, IEnumerable<string> names, DateTimeOffset now)
+    private void WarnOnce(string warning)
     {
-        var request = new CertificateRequest($"CN={Dns.GetHostName()},{Organization}", key, HashAlgorithmName.SHA256);
-        var alternatives = new SubjectAlternativeNameBuilder();
-        foreach (var name in names)
+        if (Interlocked.Exchange(ref _lastWarning, warning) != warning)
         {
-            if (IPAddress.TryParse(name, out var address))
-            {
-                alternatives.AddIpAddress(address);
-            }
-            else
-            {
-                alternatives.AddDnsName(name);
-            }
+            log.LogWarning("{Warning}", warning);
         }
-
-        request.CertificateExtensions.Add(alternatives.Build());
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], false));
-        return request.CreateSelfSigned(now.AddDays(-1), now + Lifetime);
     }
 }

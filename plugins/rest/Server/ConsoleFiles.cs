@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Server;
 
-/// <summary>The console's static files. They contain no cluster data, and are the only content served without a key.</summary>
+/// <summary>The console's static files. They contain no cluster data, and are served without a key.</summary>
 internal sealed class ConsoleFiles(string folder)
 {
     public const string Root = "/console/";

@@ -116,7 +116,7 @@ internal sealed class RestServer : IAsyncDisposable
                 context.Response.Body = Stream.Null;
             }
 
-            if (await console.TryServeAsync(context))
+            if (HealthPath.TryServe(context) || await console.TryServeAsync(context))
             {
                 return;
             }

@@ -46,12 +46,17 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
         }
     }
 
-    public ValueTask<JsonElement> CallAsync(string method, JsonObject parameters, CancellationToken cancellationToken)
+    public async ValueTask<JsonElement> CallAsync(string method, JsonObject parameters, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (setup.Denied.Contains(method))
         {
             throw new ModuleCallException(-ErrorCode.AccessDenied, $"the manifest does not allow {method}");
+        }
+
+        if (method == "set_store")
+        {
+            await setup.BeforeStoreWrite(Text(parameters, "key"));
         }
 
         JsonNode reply;
@@ -61,7 +66,7 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
         }
 
         Signal();
-        return ValueTask.FromResult(JsonElement.Parse(reply.ToJsonString()));
+        return JsonElement.Parse(reply.ToJsonString());
     }
 
     public void Notify(string method, JsonObject parameters)

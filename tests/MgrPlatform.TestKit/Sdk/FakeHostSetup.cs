@@ -32,6 +32,9 @@ public sealed class FakeHostSetup
     /// <summary>Methods of the runner protocol that fail with EACCES.</summary>
     public ISet<string> Denied { get; } = new HashSet<string>();
 
+    /// <summary>Called with the key before each write to the store, which waits for the result, as it would for the monitors.</summary>
+    public Func<string, Task> BeforeStoreWrite { get; set; } = static _ => Task.CompletedTask;
+
     /// <summary>State that the module imports before it starts, as after a reload.</summary>
     public JsonNode? State { get; set; }
 
