@@ -200,7 +200,7 @@ public static class HostServices
         .AddSingleton(ContainerMemory.Own)
         .AddScoped(static s => new TotalMemoryWatch(s.Get<HostEnvironment>(), s.Get<ContainerMemory>(), s.Get<SharedGroup>()))
         .AddFeature(static s => new ModuleWatchdog(
-            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<TotalMemoryWatch>(), s.Get<HostSignals>()))
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<TotalMemoryWatch>(), s.Get<HostSignals>(), s.Get<RunReports>()))
         .AddFeature(static s => new HungCommandWatch(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddFeature(static s => new ModuleChecks(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRuntimes>(), s.Get<SharedGroup>()));

@@ -57,6 +57,7 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
             agent.Log.UnknownMembers.CheckParameters(method, parameters);
         }
 
+        agent.Account.CountHostCall();
         return await call.Handler(this, parameters, cancellationToken);
     }
 

@@ -8,12 +8,16 @@ public sealed class ModuleAccount
 {
     // A loop that shares an interpreter lock is seen asleep now and then.
     private const int QuietLooks = 1;
+
+    // More than a monitoring script sends, so that its polling does not hide a loop in another thread.
+    private const int CallsThatExplainWork = 10;
     private const int MaxMissing = 100;
     private const int MaxItemLength = 512;
 
     private readonly Lock _lock = new();
     private readonly List<CapabilityEntry> _missing = [];
     private long _calls;
+    private long _hostCalls;
     private long _failures;
     private long _denied;
     private long _timeouts;
@@ -28,6 +32,7 @@ public sealed class ModuleAccount
     private long _data = -1;
     private double _cpuPercent;
     private TimeSpan? _busySince;
+    private (TimeSpan Time, long Calls)? _unexplained;
     private int _quietLooks;
     private int _restartsBeforeMigration;
 
@@ -95,6 +100,12 @@ public sealed class ModuleAccount
     /// machine an endless loop gets only a share of the CPU.
     /// </summary>
     public TimeSpan? BusySince => _busySince;
+
+    /// <summary>Since when the module has been busy without completing calls, as in an endless loop; null when it is not busy.</summary>
+    public TimeSpan? SpinningSince => _unexplained?.Time;
+
+    /// <summary>Counts a call from the module to the host.</summary>
+    public void CountHostCall() => Interlocked.Increment(ref _hostCalls);
 
     public void CountCall(TimeSpan duration)
     {
@@ -164,7 +175,8 @@ public sealed class ModuleAccount
     /// <param name="usage">The reading, or null when there is no child.</param>
     /// <param name="elapsed">Since the reading before.</param>
     /// <param name="now">On the caller's clock, for <see cref="BusySince"/>.</param>
-    public void Update(ProcessUsage? usage, TimeSpan elapsed, TimeSpan now)
+    /// <param name="isServer">The module has clients of its own, whose requests the host sees only as the calls that they cause.</param>
+    public void Update(ProcessUsage? usage, TimeSpan elapsed, TimeSpan now, bool isServer = false)
     {
         if (usage is { } current && _usage is { } before && current.CpuTime >= before.CpuTime && elapsed > TimeSpan.Zero)
         {
@@ -183,5 +195,10 @@ public sealed class ModuleAccount
         }
 
         _usage = usage;
+        var calls = Calls + (isServer ? Volatile.Read(ref _hostCalls) : 0);
+        if (_busySince is null || _unexplained is not { } start || Math.Abs(calls - start.Calls) >= CallsThatExplainWork)
+        {
+            _unexplained = _busySince is null ? null : (now, calls);
+        }
     }
 }

@@ -95,7 +95,7 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
 
     private IEnumerable<string> OverLimits(ModuleAgent agent)
     {
-        if (agent.Account.BusySince is { } since && env.Clock() - since > env.Options.BusyTimeout)
+        if (agent.Account.SpinningSince is { } since && env.Clock() - since > env.Options.BusyTimeout)
         {
             yield return $"Module '{agent.Name}' has kept a CPU busy "
                     + $"for more than {env.Options.BusyTimeout.TotalSeconds:0} s (possibly an infinite loop)";

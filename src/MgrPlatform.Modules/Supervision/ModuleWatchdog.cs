@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Reports;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Sampling;
 using MgrPlatform.Modules.Settings;
@@ -12,7 +13,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Supervision;
 
 /// <summary>Enforces the resource limits of modules. Called by the host's loop.</summary>
-internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory modules, TotalMemoryWatch total, HostSignals signals)
+internal sealed class ModuleWatchdog(
+    HostEnvironment env, ModuleDirectory modules, TotalMemoryWatch total, HostSignals signals, RunReports reports)
     : IHostFeature, IDisposable
 {
     private const long Mebibyte = 1 << 20;
@@ -52,7 +54,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
             // The factor is read first, because a profile that ends meanwhile would leave its memory in the measurement.
             var memoryFactor = run is null ? 1 : ProfileRules.MemoryFactor(run.Runner);
             var usage = run?.Runner.Usage;
-            agent.Account.Update(usage, elapsed, now);
+            agent.Account.Update(usage, elapsed, now, isServer: reports.FindUri(agent.Name) is not null);
             run?.ResidentBytes = usage?.ResidentBytes ?? 0;
             var candidates = agent.Runs.Initializer.Loading;
             if (run is null && candidates.Count == 0)

@@ -48,6 +48,39 @@ public sealed class ModuleAccountTests
         Assert.Null(_account.BusySince);
     }
 
+    [Theory]
+    [InlineData(0, 0, false, true)]
+    [InlineData(1, 0, false, false)]
+    [InlineData(10, 0, false, true)] // A script that polls the module does not hide its loop.
+    [InlineData(0, 400, false, true)] // The loop reads a document.
+    [InlineData(0, 400, true, false)]
+    [InlineData(0, 0, true, true)]
+    public void A_busy_module_is_spinning_unless_it_completes_calls(int callInterval, int hostCallRate, bool isServer, bool isSpinning)
+    {
+        var longest = TimeSpan.Zero;
+        for (var second = 1; second <= 90; second++)
+        {
+            if (callInterval > 0 && second % callInterval == 0)
+            {
+                _account.CountCall(Second);
+            }
+
+            for (var call = 0; call < hostCallRate; call++)
+            {
+                _account.CountHostCall();
+            }
+
+            var now = second * Second;
+            _account.Update(new ProcessUsage(now, 4096, 1, true), Second, now, isServer);
+            longest = now - _account.SpinningSince > longest ? now - _account.SpinningSince!.Value : longest;
+        }
+
+        Assert.Equal((isSpinning, 2 * Second), (longest > 30 * Second, _account.BusySince));
+        Update(90, at: 91);
+        Update(90, at: 92);
+        Assert.Null(_account.SpinningSince);
+    }
+
     [Fact]
     public void Calls_failures_timeouts_and_denials_are_counted_with_the_last_error()
     {
