@@ -232,6 +232,11 @@ internal static class CheckCommand
             output.WriteLine($"  note     the migration step never runs, because {PluginManifest.FileName} has no store_version above 1");
         }
 
+        foreach (var name in plugin.Capabilities.Documents.Intersect(DocumentNames.OnlyInManager))
+        {
+            output.WriteLine($"  note     only a manager has '{name}'; in a sidecar and in 'mgrp run', reading it fails with EOPNOTSUPP");
+        }
+
         return (result, problems);
     }
 

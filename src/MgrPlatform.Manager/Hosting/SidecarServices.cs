@@ -5,6 +5,7 @@ using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Pg.Documents;
 using MgrPlatform.Manager.Sidecar;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -72,7 +73,7 @@ internal static class SidecarServices
 
     private static async Task PrepareAsync(IClusterSource source, SidecarOptions options, string name, CancellationToken cancellationToken)
     {
-        if (name is "counters" or "daemon_status" or "modified_config_options" or DaemonStateIndex.HealthMetricsName)
+        if (DocumentNames.OnlyInManager.Contains(name))
         {
             throw new ModuleCallException(
                 -Errno.NotSupported, $"'{name}' is not available here, because daemons report it only to the active manager");

@@ -23,6 +23,10 @@ public static class DocumentNames
         "stats_status", "data_source", MonitorProbe,
     ];
 
+    /// <summary>The data that daemons report only to the active manager, so that a sidecar and <c>mgrp run</c> lack it.</summary>
+    public static ImmutableArray<string> OnlyInManager { get; } =
+        ["counters", "daemon_health_metrics", "daemon_status", "modified_config_options", "perf_queries"];
+
     /// <summary>Also the names that grant other calls.</summary>
     private static ImmutableArray<string> All { get; } =
     [

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MgrPlatform.Cli.Scaffold;
 using MgrPlatform.TestKit.Hosting;
 
@@ -10,6 +11,8 @@ public sealed class CheckCommandTests
     private readonly string _folder = Path.Combine(Directory.CreateTempSubdirectory("mgrp-").FullName, "hello");
 
     public CheckCommandTests() => PluginScaffold.Write(_folder, "python", SdkDirectory.Of("python"));
+
+    private string ManifestFile => Path.Combine(_folder, "plugin.json");
 
     [Fact]
     public async Task A_plugin_that_runs_is_listed_with_what_it_declares()
@@ -39,9 +42,14 @@ public sealed class CheckCommandTests
             """,
             TestContext.Current.CancellationToken);
 
+        var manifest = JsonNode.Parse(await File.ReadAllTextAsync(ManifestFile, TestContext.Current.CancellationToken))!;
+        manifest["capabilities"]!["documents"]!.AsArray().Add("counters");
+        await File.WriteAllTextAsync(ManifestFile, manifest.ToJsonString(), TestContext.Current.CancellationToken);
+
         var run = await CheckAsync();
 
         Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Equal(["counters"], run.Output.Split("only a manager has '").Skip(1).Select(static note => note.Split('\'')[0]));
         Assert.Contains("  schedule sweep (every 5m)  Look around\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("  route    GET /osds/{id}  [r]  Show an OSD\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("  metric   seen_total (counter, by host)  OSDs seen\n", run.Output, StringComparison.Ordinal);
