@@ -4,6 +4,7 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
 using MgrPlatform.Manager.Daemons;
+using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Storage;
@@ -73,6 +74,11 @@ public sealed class ManagerBackend(
     public KeySnapshot Options => Keys.Options.Current;
 
     public KeySnapshot Store => Keys.Store.Current;
+
+    public bool IsEnabledInCluster(string module) => state.MgrMap is { } map && ModuleChoice.Of(map).Contains(module);
+
+    public bool IsMissingOnStandby(string module) =>
+        state.MgrMap?.Standbys.Values.Any(standby => standby.AvailableModules.All(available => available.Name != module)) == true;
 
     public Task PrepareAsync(string name, CancellationToken cancellationToken) => Preparation(name, cancellationToken);
 

@@ -21,7 +21,7 @@ internal sealed class AttachCommands(HostEnvironment env, ModuleDirectory module
         var name = agent.Name;
         if (!env.Backend.EnabledModules.Contains(name))
         {
-            return CommandResult.Failure(Errno.TryAgain, $"module '{name}' is not enabled; run 'ceph mgr module enable {name}' first");
+            return CommandResult.Failure(Errno.TryAgain, $"module '{name}' is not enabled; run '{env.EnableCommand(name)}' first");
         }
 
         if (agent.Plugin is { IsInHost: true, Language: PluginLanguage.DotNet })

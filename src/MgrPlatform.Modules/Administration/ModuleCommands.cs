@@ -276,7 +276,7 @@ internal sealed class ModuleCommands(
             var answering = agent switch
             {
                 { Current: not null } => "; the old code still runs",
-                { Availability.Kind: AvailabilityKind.Disabled } => $"; enable it with 'ceph mgr module enable {module}'",
+                { Availability.Kind: AvailabilityKind.Disabled } => $"; enable it with '{env.EnableCommand(module)}'",
                 _ => "",
             };
             return CommandResult.Failure(Errno.Invalid, $"module '{module}' was not reloaded: {problem}{answering}\n{note}".TrimEnd());

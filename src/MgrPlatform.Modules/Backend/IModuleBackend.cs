@@ -52,6 +52,12 @@ public interface IModuleBackend : IClusterStore
     /// <summary>Names of the enabled modules, always-on ones included.</summary>
     ImmutableSortedSet<string> EnabledModules { get; }
 
+    /// <summary>Whether the manager map has a module as enabled or always on. A sidecar's own modules are not in that map.</summary>
+    bool IsEnabledInCluster(string module) => EnabledModules.Contains(module);
+
+    /// <summary>Whether a standby in the manager map, such as a ceph-mgr, does not list a module.</summary>
+    bool IsMissingOnStandby(string module) => false;
+
     /// <summary>Stored module options, full keys: <c>mgr/&lt;module&gt;/&lt;name&gt;</c>.</summary>
     KeySnapshot Options { get; }
 

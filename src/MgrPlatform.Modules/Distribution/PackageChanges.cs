@@ -278,7 +278,7 @@ internal sealed partial class PackageChanges(
         if (!isEnabled && !env.Backend.EnabledModules.Contains(module))
         {
             await planner.WaitAsync(module, static _ => true, cancellationToken);
-            return (env.Options.Hints.Adapt($"; 'ceph mgr module enable {module}' starts it{mode}"), false);
+            return (env.Options.Hints.Adapt($"; '{env.EnableCommand(module)}' starts it{mode}"), false);
         }
 
         if (isCaller)

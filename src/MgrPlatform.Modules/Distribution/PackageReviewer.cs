@@ -146,9 +146,18 @@ internal sealed class PackageReviewer(
 
     private string? FindModuleMismatch(string name, VersionRange? range)
     {
+        // A sidecar's modules can send commands to those of the cluster's manager.
+        if (env.Options.IsSidecar && !env.Backend.EnabledModules.Contains(name) && env.Backend.IsEnabledInCluster(name))
+        {
+            return range is null
+                ? null
+                : $"it requires the module {name} {range}, but that runs in the cluster's manager, whose versions a sidecar cannot read";
+        }
+
         if (modules.Find(name) is not { Plugin: not null } agent)
         {
-            return $"it requires the module {name}, which is not installed";
+            var absence = env.Options.IsSidecar ? "neither installed in this sidecar nor enabled in the cluster" : "not installed";
+            return $"it requires the module {name}, which is {absence}";
         }
 
         if (range?.Contains(agent.Version) == false)
@@ -159,6 +168,6 @@ internal sealed class PackageReviewer(
 
         return env.Backend.EnabledModules.Contains(name)
             ? null
-            : $"it requires the module {name}, which is disabled (run 'ceph mgr module enable {name}')";
+            : $"it requires the module {name}, which is disabled (run '{env.EnableCommand(name)}')";
     }
 }

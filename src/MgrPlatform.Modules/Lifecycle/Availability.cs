@@ -72,8 +72,8 @@ public sealed record Availability(AvailabilityKind Kind, string Explanation, Cod
             AvailabilityKind.Unsupported => $"is not running, because it is unsupported on this host{because}; {fix}",
             AvailabilityKind.Missing => Missing,
             AvailabilityKind.Disabled when agent.KnownProblem is { Length: > 0 } problem =>
-                $"is disabled, and would not load ({problem}); fix the cause and run 'ceph mgr module enable {name}'",
-            AvailabilityKind.Disabled => $"is not running, because it is disabled; run 'ceph mgr module enable {name}'",
+                $"is disabled, and would not load ({problem}); fix the cause and run '{agent.EnableCommand}'",
+            AvailabilityKind.Disabled => $"is not running, because it is disabled; run '{agent.EnableCommand}'",
             AvailabilityKind.Warm => "is waiting for this manager to become active; send the command to the active manager",
             AvailabilityKind.Stopping => $"is not running{because}; try again in a moment",
             _ => $"is starting; try again in a moment{ModuleAgent.Because(snapshot.Reason)}",

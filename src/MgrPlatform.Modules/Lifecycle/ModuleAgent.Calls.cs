@@ -45,6 +45,8 @@ internal sealed partial class ModuleAgent
 
     public string ForOperator(string text) => AdaptHints(Secrets.Apply(text));
 
+    public string EnableCommand => _env.EnableCommand(Name);
+
     public string AdaptHints(string message) => _env.Options.Hints.Adapt(message, new ModuleHintScope(this, _shared.Modules, _env));
 
     public string AddressLine(string line) => _env.Options.Hints.Address(line, new ModuleHintScope(this, _shared.Modules, _env));

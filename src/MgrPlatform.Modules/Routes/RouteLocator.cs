@@ -24,7 +24,7 @@ internal sealed class RouteLocator(HostEnvironment env, ModuleDirectory modules,
 
         if (!env.Backend.EnabledModules.Contains(Server))
         {
-            return (null, env.Options.Hints.Adapt($"the module '{Server}' is disabled; run 'ceph mgr module enable {Server}'"));
+            return (null, env.Options.Hints.Adapt($"the module '{Server}' is disabled; run '{env.EnableCommand(Server)}'"));
         }
 
         return reports.FindUri(server.Name) is { Length: > 0 } address

@@ -13,6 +13,10 @@ internal sealed record HostEnvironment(ModuleHostOptions Options, IModuleBackend
 
     public ILocalFiles Files { get; init; } = new LocalFiles(Options.HasWorkingCopies, Options.PackageDirectory);
 
+    /// <summary>The command to suggest for enabling a module. The monitors require the flag while a standby lacks the module.</summary>
+    public string EnableCommand(string module) =>
+        $"ceph mgr module enable {module}{(!Options.IsSidecar && Backend.IsMissingOnStandby(module) ? " --force" : "")}";
+
     /// <summary>The state machines' clock: the time since the host was created.</summary>
     public TimeSpan Clock() => Time.GetElapsedTime(_started);
 

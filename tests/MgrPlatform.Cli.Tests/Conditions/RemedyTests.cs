@@ -107,6 +107,36 @@ public sealed partial class RemedyTests(ModuleHosts hosts) : IClassFixture<Modul
     }
 
     [Fact]
+    public async Task A_sidecar_accepts_a_required_module_that_is_enabled_in_the_cluster()
+    {
+        await PackAsync("remote", "1.0.0");
+        await hosts.MustAsync(Manager, "module install -i remote-1.0.0.mgrp");
+
+        await ExpectAsync("remote >=1", "whose versions a sidecar cannot read");
+        await ExpectAsync("remote", "exit code 0\n");
+        await hosts.MustAsync(Manager, "mgr module disable remote");
+        await ExpectAsync("remote", "neither installed in this sidecar nor enabled in the cluster");
+
+        async Task ExpectAsync(string requirement, string text)
+        {
+            await PackAsync("needy", "1.0.0", $$""" "requires": {"modules": ["{{requirement}}"]}, """);
+            await Eventually.SeeAsync(
+                () => hosts.CephAsync(ModuleHosts.Sidecar, "module install -i needy-1.0.0.mgrp --dry-run"),
+                reply => reply.Contains(text, StringComparison.Ordinal),
+                text,
+                Token);
+        }
+    }
+
+    [Fact]
+    public async Task A_sidecar_prints_the_CA_of_its_REST_API()
+    {
+        await hosts.MustAsync(ModuleHosts.Sidecar, "mgr module enable rest");
+
+        await UntilAsync(ModuleHosts.Sidecar, "rest cert show", "-----BEGIN CERTIFICATE-----");
+    }
+
+    [Fact]
     public async Task A_sidecar_uses_the_capabilities_that_it_has_suggested_without_a_restart()
     {
         await PackAsync("caps", "1.0.0");

@@ -213,6 +213,10 @@ public sealed class ReviewTests
                 + "it requires Ceph >=18, but the cluster runs Ceph 16.2.15; it requires the module absent, which is not installed; "
                 + "it requires the module base >=2, but that has version 1.4.0; it requires the module base, which is disabled");
 
+        await host.RefusesAsync("module install", host.Package("1.0.0", fields: unmet), "run 'ceph mgr module enable base'");
+        host.Test.Backend.MissingOnStandby = ["base"];
+        await host.RefusesAsync("module install", host.Package("1.0.0", fields: unmet), "run 'ceph mgr module enable base --force'");
+
         host.Test.Backend.Enable("base");
         await host.AskAsync("module install --dry-run", host.Package("1.0.0", fields: """ "requires": {"modules": ["base>=1.2"]} """));
     }

@@ -83,6 +83,10 @@ public sealed class MemoryBackend : IModuleBackend
     public IReadOnlyDictionary<string, HealthCheck> Checks =>
         _checks.Values.SelectMany(checks => checks).ToDictionary(check => check.Key, check => check.Value, StringComparer.Ordinal);
 
+    public ImmutableArray<string> MissingOnStandby { get; set; } = [];
+
+    public bool IsMissingOnStandby(string module) => MissingOnStandby.Contains(module);
+
     public Document? FindDocument(string name) => Streamed?.Name == name ? Streamed : Documents.Find(name);
 
     public DaemonState? FindDaemon(DaemonKey key) => DaemonStates.GetValueOrDefault(key);
