@@ -84,6 +84,7 @@ CEPH16 = debian({
 ]
 
 C_COMPILER = debian({'gcc': 'cc', 'libc6-dev': '/usr/include/stdio.h'})
+HAPROXY = debian({'haproxy': '/usr/sbin/haproxy'})
 BUSYBOX = debian({'busybox-static': '/var/lib/dpkg/info/busybox-static.md5sums'})
 
 CI = CEPH16 + C_COMPILER + debian({
@@ -109,7 +110,7 @@ PACKAGING = C_COMPILER + [Need(('micromamba',))] + debian({
     'zlib1g-dev': '/usr/include/zlib.h',
 })
 
-FULL = CI + debian({
+FULL = CI + HAPROXY + debian({
     'iproute2': 'ip',
     'python3-debugpy': f'{PYTHON}/debugpy',
     'python3-pip': f'{PYTHON}/pip',
@@ -131,6 +132,7 @@ NEEDS: dict[str, list[Need]] = {
     'busybox': BUSYBOX,
     'curl': debian({'curl': 'curl'}),
     'jq': debian({'jq': 'jq'}),
+    'haproxy': HAPROXY,
     'shellcheck': debian({'shellcheck': 'shellcheck'}),
     **{environment: conda(environment) for environment in ENVIRONMENTS},
     'lintian': debian({'lintian': 'lintian'}),

@@ -77,5 +77,6 @@ def upgrades(context: Context, unpack: Step) -> list[Step]:
         step(NEWEST, 'rolling', ['ceph16'], 'monitors/rolling.sh', new, mgrp_of(NEWEST)),
         step(NEWEST, 'managers', ['jq'], 'manager/mixed-versions.sh', mgrp_of(NEWEST), new),
         step(NEWEST, 'defaults', ['ceph16', 'jq'], 'manager/safe-defaults-upgrade.sh', new, mgrp_of(NEWEST)),
+        step(NEWEST, 'certificate', ['ceph16', 'curl', 'haproxy', 'jq'], 'manager/one-address.sh', new, mgrp_of(NEWEST)),
         step(NEWEST, 'sdk', ['dotnet', 'jq'], 'manager/newer-sdk.sh', mgrp_of(NEWEST), new),
     ]

@@ -63,6 +63,14 @@ public sealed class OperatorSceneTests
     }
 
     [Fact]
+    public async Task A_client_keeps_one_URL_and_one_trusted_file_behind_HAProxy()
+    {
+        ClusterFixture.Need(CephRelease.Pacific);
+        Assert.SkipUnless(File.Exists("/usr/sbin/haproxy"), "haproxy is not installed");
+        await ShellScript.RunAsync("tests/assets/manager/one-address.sh", ShellScript.Mgrp);
+    }
+
+    [Fact]
     public async Task Cephadm_manages_two_hosts()
     {
         ClusterFixture.Need(CephRelease.Reef); // Debian lacks the library with which 16.2's speaks SSH.
