@@ -47,7 +47,8 @@ public sealed class ModuleKeyTests
             $"{Root}/teams/red/../../../log", $"{Root}/teams/red/../../../../../cluster/osd", $"{Root}/teams/red/.",
             "/api/v2/module/quotas2/routes/teams/red", "/api/v2/module/quotas%2F..%2Fquotas2/routes/teams/red",
             "/api/v2/module/quotas/../quotas2/routes/teams/red", $"{Document}/../log", $"/{Root}/teams/red",
-            $"http://localhost{Root}/teams/blue",
+            $"http://localhost{Root}/teams/blue", $"http://localhost{Root}/teams/red/../blue", $"http://localhost{Root}/teams/red/..#",
+            $@"http://localhost{Root}/teams/red/..\..\..\..\..\osd", $"http://localhost#{Root}/teams/red",
         ];
 
         foreach (var path in denied)
@@ -59,19 +60,20 @@ public sealed class ModuleKeyTests
         foreach (var path in (string[])["/teams/red", "/teams/red/", "/teams/%72ed/x?a=../b"])
         {
             Assert.Equal((path, 200), (path, await SendRawAsync(rest, token, "GET", Root + path)));
+            Assert.Equal((path, 200), (path, await SendRawAsync(rest, token, "GET", $"http://localhost{Root}{path}")));
         }
     }
 
     [Theory]
-    [InlineData(false, 200, 1)]
-    [InlineData(true, 403, 0)]
-    public async Task The_key_writes_unless_it_is_read_only_and_is_audited(bool isReadOnly, int expected, int auditLines)
+    [InlineData(false, 200)]
+    [InlineData(true, 403)]
+    public async Task The_key_writes_unless_it_is_read_only_and_is_audited(bool isReadOnly, int expected)
     {
         await using var rest = await StartAsync();
         var token = await CreateAsync(rest, "red", new() { ["read_only"] = isReadOnly });
 
         Assert.Equal(expected, await SendRawAsync(rest, token, "POST", $"{Root}/teams/red/write"));
-        Assert.Equal(auditLines, rest.Host.ClusterLog.Count(static line => line.Contains("key 'red' sends", StringComparison.Ordinal)));
+        Assert.Equal("key 'red'", Assert.Single(_calls).AuditName);
         Assert.Equal(!isReadOnly, _calls.Any(static call => call.MayWrite));
     }
 

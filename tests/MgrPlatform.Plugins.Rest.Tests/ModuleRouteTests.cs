@@ -144,10 +144,9 @@ public sealed class ModuleRouteTests
         Assert.Equal(HttpStatusCode.OK, search.StatusCode);
         Assert.Equal(HttpStatusCode.Forbidden, await RestFixture.StatusAsync(guest, $"{Root}/reset"));
         Assert.DoesNotContain(_calls, static call => call.MayWrite);
-        Assert.Empty(rest.Host.ClusterLog);
 
         Assert.Equal(HttpStatusCode.OK, await RestFixture.StatusAsync(rest.Client, $"{Root}/reset?token=secret"));
-        Assert.Equal($"[info] rest: key 'ada' sends 'GET {Root}/reset'", Assert.Single(rest.Host.ClusterLog));
+        Assert.Equal("key 'ada'", Assert.Single(_calls, static call => call.MayWrite).AuditName);
     }
 
     [Fact]

@@ -12,14 +12,14 @@ namespace MgrPlatform.PluginSdk.Runner;
 /// JSON-RPC lines over one socket. Reading has a thread of its own, blocking: it must see the end of the connection
 /// even when the module holds every pool thread, and it is the shortest way from the host to us.
 /// </summary>
-internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
+internal sealed class Connection : IHostChannel, IInPlaceChannel, IDescriptorSource, IDisposable
 {
     private const int DefaultMessageBytes = 16 * 1024 * 1024;
     private static readonly TimeSpan CallLimit = TimeSpan.FromMinutes(10); // The host's own deadlines are far shorter.
 
     private readonly Socket _socket;
     private readonly SendQueue _outgoing;
-    private readonly ConcurrentDictionary<long, TaskCompletionSource<JsonElement>> _calls = new();
+    private readonly ConcurrentDictionary<long, PendingCall> _calls = new();
     private readonly SocketReceiver _receiver;
     private readonly LineReader _lines;
     private long _lastId;
@@ -42,31 +42,12 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
     /// <summary>Where a value goes that is too large for a line. Null if the host takes no files.</summary>
     public string? MessageFolder { get; set; }
 
-    public async ValueTask<JsonElement> CallAsync(string method, JsonObject parameters, CancellationToken cancellationToken)
-    {
-        var id = Interlocked.Increment(ref _lastId);
-        var reply = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _calls[id] = reply;
-        try
-        {
-            Send(Message.Request(id, method, parameters), method);
+    public ValueTask<JsonElement> CallAsync(string method, JsonObject parameters, CancellationToken cancellationToken) =>
+        AwaitAsync<JsonElement>(method, parameters, new PendingCall(read: null), cancellationToken);
 
-            // The host applies the called module's own deadline to the first two, and Ceph's modules have none. A transaction waits for
-            // the earlier ones, each of which has a timeout.
-            var isUnlimited = Debugger.IsAttached || method is "remote" or "call_route" or "begin_transaction";
-            var limit = isUnlimited ? Timeout.InfiniteTimeSpan : CallLimit;
-            return await reply.Task.WaitAsync(limit, cancellationToken).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            throw new ModuleCallException(
-                -ErrorCode.TimedOut, $"the manager did not respond to {method} within {CallLimit.TotalMinutes} minutes");
-        }
-        finally
-        {
-            _calls.TryRemove(id, out _);
-        }
-    }
+    public ValueTask<T> CallAsync<T>(
+        string method, JsonObject parameters, Func<JsonElement, T> read, CancellationToken cancellationToken) =>
+        AwaitAsync<T>(method, parameters, new PendingCall(result => read(result)), cancellationToken);
 
     public void Notify(string method, JsonObject parameters)
     {
@@ -82,8 +63,9 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
 
     public SafeHandle? TakeDescriptor() => _receiver.TakeDescriptor();
 
+    /// <summary>See <see cref="SendQueue.Send"/> for <paramref name="mayWait"/>.</summary>
     /// <exception cref="ModuleCallException">It is too large for a line, and cannot be written to a file.</exception>
-    public void Reply(Message result) => Send(result, "the response");
+    public void Reply(Message result, bool mayWait = false) => Send(result, "the response", mayWait);
 
     public void Fail(long? id, int code, string message, JsonObject? data) => _outgoing.Send(Message.Error(id, code, message, data).Line);
 
@@ -96,12 +78,14 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
     {
         while (_lines.TryRead(out var line))
         {
-            if (!Message.TryParse(line, out var message))
+            using var document = Message.Parse(line);
+            if (document is null)
             {
-                Refuse(line);
+                Refuse(line.Span);
                 continue;
             }
 
+            var message = document.RootElement;
             var id = message.TryGetProperty("id", out var idElement) && idElement.ValueKind == JsonValueKind.Number
                 ? idElement.GetInt64()
                 : (long?)null;
@@ -131,11 +115,36 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    private void Send(Message message, string subject)
+    private async ValueTask<T> AwaitAsync<T>(string method, JsonObject parameters, PendingCall reply, CancellationToken cancellationToken)
+    {
+        var id = Interlocked.Increment(ref _lastId);
+        _calls[id] = reply;
+        try
+        {
+            Send(Message.Request(id, method, parameters), method, mayWait: method == "call_route");
+
+            // The host applies the called module's own deadline to the first two, and Ceph's modules have none. A transaction waits for
+            // the earlier ones, each of which has a timeout.
+            var isUnlimited = Debugger.IsAttached || method is "remote" or "call_route" or "begin_transaction";
+            var limit = isUnlimited ? Timeout.InfiniteTimeSpan : CallLimit;
+            return (T)(await reply.Task.WaitAsync(limit, cancellationToken).ConfigureAwait(false))!;
+        }
+        catch (TimeoutException)
+        {
+            throw new ModuleCallException(
+                -ErrorCode.TimedOut, $"the manager did not respond to {method} within {CallLimit.TotalMinutes} minutes");
+        }
+        finally
+        {
+            _calls.TryRemove(id, out _);
+        }
+    }
+
+    private void Send(Message message, string subject, bool mayWait = false)
     {
         if (message.Length <= MessageBytes)
         {
-            _outgoing.Send(message.Line);
+            _outgoing.Send(message.Line, mayWait);
             return;
         }
 
@@ -151,7 +160,7 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
         JsonElement parameters;
         try
         {
-            parameters = ReadValue(message, "params", "params_file");
+            parameters = ReadValue(message, "params", "params_file", outlivesLine: true);
         }
         catch (ModuleCallException error)
         {
@@ -176,8 +185,15 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
         try
         {
             // The file of a cancelled call is read too, so that the host deletes it.
-            var result = ReadValue(message, "result", "result_file");
-            _ = ReadError(message) is { } error ? waiting?.TrySetException(error) : waiting?.TrySetResult(result);
+            var result = ReadValue(message, "result", "result_file", outlivesLine: waiting is { KeepsResult: true });
+            if (ReadError(message) is { } error)
+            {
+                waiting?.TrySetException(error);
+            }
+            else
+            {
+                waiting?.Complete(result);
+            }
         }
         catch (ModuleCallException unreadable)
         {
@@ -185,11 +201,11 @@ internal sealed class Connection : IHostChannel, IDescriptorSource, IDisposable
         }
     }
 
-    private JsonElement ReadValue(JsonElement message, string member, string fileMember)
+    private JsonElement ReadValue(JsonElement message, string member, string fileMember, bool outlivesLine)
     {
         if (Replies.Text(message, fileMember) is not { } path)
         {
-            return message.TryGetProperty(member, out var value) ? value : default;
+            return !message.TryGetProperty(member, out var value) ? default : outlivesLine ? value.Clone() : value;
         }
 
         try

@@ -6,7 +6,7 @@ namespace MgrPlatform.PluginSdk.Runner;
 internal sealed class LineReader(SocketReceiver socket, int maxLength)
 {
     private const int StartSize = 16 * 1024;
-    private const int KeepSize = 1024 * 1024; // A buffer that one large answer needed is not kept for good.
+    private const int KeepSize = LineBuffer.MaxPooledBytes; // A buffer that one large answer needed is not kept for good.
 
     private byte[] _buffer = new byte[StartSize];
     private int _start;
@@ -17,7 +17,7 @@ internal sealed class LineReader(SocketReceiver socket, int maxLength)
 
     /// <summary>The next line without its end; valid until the next call. False when the connection has ended.</summary>
     /// <exception cref="InvalidDataException">A line is longer than allowed.</exception>
-    public bool TryRead(out ReadOnlySpan<byte> line)
+    public bool TryRead(out ReadOnlyMemory<byte> line)
     {
         while (true)
         {
@@ -25,7 +25,7 @@ internal sealed class LineReader(SocketReceiver socket, int maxLength)
             if (newline >= 0)
             {
                 var end = _scanned + newline;
-                line = _buffer.AsSpan(_start, end - _start);
+                line = _buffer.AsMemory(_start, end - _start);
                 _start = _scanned = end + 1;
                 return true;
             }

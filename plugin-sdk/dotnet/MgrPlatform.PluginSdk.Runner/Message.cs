@@ -2,22 +2,25 @@ using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Hosting;
 
 namespace MgrPlatform.PluginSdk.Runner;
 
 /// <summary>A JSON-RPC message as a line.</summary>
 /// <param name="ValueStart">Where the value of <c>params</c>, <c>result</c> or <c>error</c> begins. It is the last member.</param>
-internal readonly record struct Message(ReadOnlyMemory<byte> Line, int ValueStart)
+internal readonly record struct Message(LineBuffer Line, int ValueStart)
 {
     /// <summary>The writer refuses a string above 166 million characters, and needs a large temporary buffer for a shorter one.</summary>
     private const int SegmentLength = 64 * 1024;
+
+    private const int FirstSize = 4096;
 
     private static readonly JsonWriterOptions Writing =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
 
     public int Length => Line.Length;
 
-    public ReadOnlySpan<byte> Value => Line.Span[ValueStart..^LineEnd.Length];
+    public ReadOnlySpan<byte> Value => Line.Written.Span[ValueStart..^LineEnd.Length];
 
     private static ReadOnlySpan<byte> LineEnd => "}\n"u8;
 
@@ -38,31 +41,31 @@ internal readonly record struct Message(ReadOnlyMemory<byte> Line, int ValueStar
         return Write(id, null, "error", error);
     }
 
-    /// <summary>Reads a line; what it returns does not depend on the line's bytes any more.</summary>
-    public static bool TryParse(ReadOnlySpan<byte> line, out JsonElement message)
+    /// <returns>A document that refers to the line's memory; null if the line is not a JSON object.</returns>
+    public static JsonDocument? Parse(ReadOnlyMemory<byte> line)
     {
         try
         {
-            message = JsonElement.Parse(line);
-            return message.ValueKind == JsonValueKind.Object;
+            return JsonDocument.Parse(line) is { RootElement.ValueKind: JsonValueKind.Object } message ? message : null;
         }
         catch (JsonException)
         {
-            message = default;
-            return false;
+            return null;
         }
     }
 
     /// <summary>The same message with the path of a file in place of its value, such as <c>result_file</c> for <c>result</c>.</summary>
-    public ReadOnlyMemory<byte> ToFileLine(string path)
+    public LineBuffer ToFileLine(string path)
     {
-        var head = Line.Span[..(ValueStart - "\":".Length)];
-        return (byte[])[.. head, .. "_file\":\""u8, .. JsonEncodedText.Encode(path).EncodedUtf8Bytes, (byte)'"', .. LineEnd];
+        var head = Line.Written.Span[..(ValueStart - "\":".Length)];
+        var line = new LineBuffer(FirstSize);
+        line.Write([.. head, .. "_file\":\""u8, .. JsonEncodedText.Encode(path).EncodedUtf8Bytes, (byte)'"', .. LineEnd]);
+        return line;
     }
 
     private static Message Write(long? id, string? method, string member, JsonObject value)
     {
-        var buffer = new ArrayBufferWriter<byte>(256);
+        var buffer = new LineBuffer(FirstSize);
         using var writer = new Utf8JsonWriter(buffer, Writing);
         writer.WriteStartObject();
         writer.WriteString("jsonrpc", "2.0");
@@ -85,7 +88,7 @@ internal readonly record struct Message(ReadOnlyMemory<byte> Line, int ValueStar
         WriteObject(writer, value);
         writer.Flush();
         buffer.Write(LineEnd);
-        return new Message(buffer.WrittenMemory, valueStart);
+        return new Message(buffer, valueStart);
     }
 
     private static void WriteObject(Utf8JsonWriter writer, JsonObject value)
@@ -105,6 +108,10 @@ internal readonly record struct Message(ReadOnlyMemory<byte> Line, int ValueStar
                     var segment = text.AsSpan(start, Math.Min(SegmentLength, text.Length - start));
                     writer.WriteStringValueSegment(segment, isFinalSegment: start + segment.Length == text.Length);
                 }
+            }
+            else if (Base64Json.Find(member) is { } bytes)
+            {
+                writer.WriteBase64StringValue(bytes);
             }
             else
             {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net.Sockets;
 using System.Reflection;
 using System.Runtime.InteropServices;
@@ -18,6 +19,9 @@ internal sealed partial class RunnerProcess : IDisposable
     private const int DefaultConcurrency = 64;
     private const int MaxWaitingCommands = 4096;
     private static readonly TimeSpan ExitLimit = TimeSpan.FromMilliseconds(800);
+
+    // Only the response of a route that was this fast waits for others, because the requests behind a slow one may be slow too.
+    private static readonly TimeSpan FastRoute = TimeSpan.FromMilliseconds(0.5);
 
     // The response to 'shutdown' may be queued behind another thread's message. A host that gives up earlier closes the connection.
     private static readonly TimeSpan LastResponseLimit = TimeSpan.FromSeconds(30);
@@ -205,6 +209,7 @@ internal sealed partial class RunnerProcess : IDisposable
         try
         {
             using var scope = EnterTypeScope();
+            var began = Stopwatch.GetTimestamp();
             var result = method switch
             {
                 "initialize" => await InitializeAsync(parameters, cancellation.Token).ConfigureAwait(false),
@@ -218,7 +223,7 @@ internal sealed partial class RunnerProcess : IDisposable
             }
             else
             {
-                _connection.Reply(Message.Result(id, result));
+                _connection.Reply(Message.Result(id, result), mayWait: method == "route" && Stopwatch.GetElapsedTime(began) < FastRoute);
             }
         }
         catch (ModuleCallException error)

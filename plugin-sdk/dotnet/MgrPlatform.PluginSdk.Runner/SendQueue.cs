@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net.Sockets;
 
 namespace MgrPlatform.PluginSdk.Runner;
@@ -6,16 +7,25 @@ namespace MgrPlatform.PluginSdk.Runner;
 /// Sends whole messages in order. The first caller also sends the messages queued meanwhile, so an uncontended message needs no thread
 /// switch. The queue is bounded: senders wait when the host does not read.
 /// </summary>
-internal sealed class SendQueue(Socket socket)
+internal sealed class SendQueue(Socket socket) : IThreadPoolWorkItem
 {
     private const long MaxWaitingBytes = 64 * 1024 * 1024;
 
+    /// <summary>Messages are copied into one write up to this size.</summary>
+    private const int BatchBytes = 32 * 1024;
+
     private readonly object _gate = new();
-    private readonly Queue<ReadOnlyMemory<byte>> _waiting = new();
+    private readonly Queue<LineBuffer> _waiting = new();
     private long _waitingBytes;
     private bool _sending;
+    private bool _isScheduled;
 
-    public void Send(ReadOnlyMemory<byte> message)
+    /// <param name="message">It is disposed when it has been sent.</param>
+    /// <param name="mayWait">
+    /// It may wait for the work that is already in the thread pool's queue, which under load adds more messages. One write for all of them
+    /// wakes the host only once.
+    /// </param>
+    public void Send(LineBuffer message, bool mayWait = false)
     {
         lock (_gate)
         {
@@ -26,7 +36,7 @@ internal sealed class SendQueue(Socket socket)
 
             _waiting.Enqueue(message);
             _waitingBytes += message.Length;
-            if (_sending)
+            if (_sending || (mayWait && _waitingBytes < BatchBytes && TrySchedule()))
             {
                 return;
             }
@@ -50,27 +60,39 @@ internal sealed class SendQueue(Socket socket)
         }
     }
 
-    private void SendAll()
+    void IThreadPoolWorkItem.Execute()
     {
-        while (true)
+        lock (_gate)
         {
-            ReadOnlyMemory<byte> message;
-            lock (_gate)
+            _isScheduled = false;
+            if (_sending)
             {
-                if (!_waiting.TryDequeue(out message))
-                {
-                    _sending = false;
-                    Monitor.PulseAll(_gate);
-                    return;
-                }
-
-                _waitingBytes -= message.Length;
-                Monitor.PulseAll(_gate);
+                return;
             }
 
+            _sending = true;
+        }
+
+        SendAll();
+    }
+
+    private bool TrySchedule()
+    {
+        if (!_isScheduled && ThreadPool.PendingWorkItemCount > 0)
+        {
+            _isScheduled = ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
+
+        return _isScheduled;
+    }
+
+    private void SendAll()
+    {
+        while (TakeBatch() is { } batch)
+        {
             try
             {
-                for (var rest = message.Span; rest.Length > 0;)
+                for (var rest = batch.Written.Span; rest.Length > 0;)
                 {
                     rest = rest[socket.Send(rest)..];
                 }
@@ -79,6 +101,33 @@ internal sealed class SendQueue(Socket socket)
             {
                 // The host is gone: the reading thread sees it too, and ends the process.
             }
+            finally
+            {
+                batch.Dispose();
+            }
+        }
+    }
+
+    /// <returns>Null if nothing waits, which ends this thread's turn to send.</returns>
+    private LineBuffer? TakeBatch()
+    {
+        lock (_gate)
+        {
+            Monitor.PulseAll(_gate);
+            if (!_waiting.TryDequeue(out var batch))
+            {
+                _sending = false;
+                return null;
+            }
+
+            while (_waiting.TryPeek(out var next) && (long)batch.Length + next.Length <= BatchBytes)
+            {
+                batch.Write(next.Written.Span);
+                _waiting.Dequeue().Dispose();
+            }
+
+            _waitingBytes -= batch.Length;
+            return batch;
         }
     }
 }

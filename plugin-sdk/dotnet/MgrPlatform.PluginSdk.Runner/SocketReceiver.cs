@@ -20,10 +20,12 @@ internal sealed partial class SocketReceiver(Socket socket)
     public int Receive(Span<byte> buffer)
     {
         int received;
-        while ((received = ReceiveOnce(buffer)) < 0 && Marshal.GetLastPInvokeError() is Interrupted or ErrorCode.TryAgain)
+        do
         {
+            // Linux wakes a thread that waits in recvmsg whenever the host reads from this socket. It does not wake one that waits in poll.
             socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
         }
+        while ((received = ReceiveOnce(buffer)) < 0 && Marshal.GetLastPInvokeError() is Interrupted or ErrorCode.TryAgain);
 
         return Math.Max(0, received);
     }

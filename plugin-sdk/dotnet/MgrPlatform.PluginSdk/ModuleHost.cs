@@ -265,7 +265,9 @@ public sealed class ModuleHost
     public async ValueTask<RouteCallResult> CallRouteAsync(RouteCall call, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(call);
-        return RouteJson.Result(await _channel.CallAsync("call_route", RouteJson.Of(call), cancellationToken).ConfigureAwait(false));
+        return _channel is IInPlaceChannel channel
+            ? await channel.CallAsync("call_route", RouteJson.Of(call), RouteJson.Result, cancellationToken).ConfigureAwait(false)
+            : RouteJson.Result(await _channel.CallAsync("call_route", RouteJson.Of(call), cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>

@@ -25,4 +25,10 @@ public sealed record RouteCall(string Module, string Method, string Path)
 
     /// <summary>Whether the caller may use routes with the permission <c>rw</c>.</summary>
     public bool MayWrite { get; init; }
+
+    /// <summary>
+    /// The client's name in the audit log, such as <c>key 'ada'</c>. If it is set, the manager logs the call unless the route has the
+    /// permission <c>r</c>. Needs mgrp 0.11.0.
+    /// </summary>
+    public string? AuditName { get; init; }
 }

@@ -200,7 +200,11 @@ class Connection {
     }
     if (result !== undefined) {
       try {
-        this.#write(this.#encode({ jsonrpc: '2.0', id, result }));
+        const line = this.#encode({ jsonrpc: '2.0', id, result });
+        if (method === 'route') {
+          this.#corkForThisTick();
+        }
+        this.#write(line);
       } catch (error) {
         this.#answer(id, this.#handler.unsendable?.(method, error) ?? error);
       }
@@ -217,6 +221,14 @@ class Connection {
       ? { code: outcome.code, message: outcome.message, data: outcome.data }
       : { code: -32000, message: outcome.message, data: { errno: outcome.errno ?? -22 } };
     this.#write(this.#encode({ jsonrpc: '2.0', id, error }));
+  }
+
+  // The responses to the requests of one read then need one write, which wakes the host once. Jint's socket cannot do this.
+  #corkForThisTick() {
+    if (this.#stream.writableCorked === 0) {
+      this.#stream.cork();
+      process.nextTick(() => this.#stream.uncork());
+    }
   }
 
   #write(line) {

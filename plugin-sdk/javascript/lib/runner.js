@@ -39,6 +39,7 @@ class Runner {
   #schedules = new Map();
   #jobs = new Map();
   #routes = new Map();
+  #routeMgr;
   #running = new Map(); // Requests in progress that can be cancelled.
   #stop = new AbortController();
   #work = 'serve';
@@ -280,7 +281,7 @@ class Runner {
     if (route === undefined) {
       throw new RpcError(-32000, `this module has no route "${params.method} ${params.route}"`, { errno: -2 });
     }
-    return this.#inModule(() => callRoute(route.handler, params, this.#mgrFor({ trigger: 'route' }), signal));
+    return this.#inModule(() => callRoute(route.handler, params, this.#routeMgr ??= this.#mgrFor({ trigger: 'route' }), signal));
   }
 
   // A caller that has its response must also see the metrics that its request has changed.

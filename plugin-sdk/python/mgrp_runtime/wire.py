@@ -7,6 +7,7 @@ import errno
 import itertools
 import json
 import os
+import select
 import socket
 import sys
 import threading
@@ -75,6 +76,8 @@ class Connection:
 
     def __init__(self, sock: socket.socket, on_message: "Callable[[str, Any, Optional[int]], None]"):
         self._sock = sock
+        self._readable = select.poll()
+        self._readable.register(sock, select.POLLIN)
         self._on_message = on_message
         self._send_lock = allocate_lock()
         self._ids = itertools.count(1)
@@ -211,6 +214,8 @@ class Connection:
                 self._complete(call, None, gone)
 
     def _receive(self) -> bytes:
+        # Linux wakes a thread that waits in recvmsg whenever the host reads from this socket. It does not wake one that waits in poll.
+        self._readable.poll()
         data, attached, _, _ = self._sock.recvmsg(65536, socket.CMSG_LEN(_DESCRIPTOR_BYTES), socket.MSG_CMSG_CLOEXEC)
         for _, kind, content in attached:
             if kind == socket.SCM_RIGHTS and len(content) == _DESCRIPTOR_BYTES:

@@ -28,6 +28,9 @@ internal sealed record Caller(string Name, bool IsReadOnly, Func<bool> IsValid)
         _ => ApiKeyKind.Full,
     };
 
+    /// <summary>Whether the key may call a module's route that has the permission <c>rw</c>.</summary>
+    public bool MayWriteToRoutes => !(Scope?.IsReadOnly ?? IsReadOnly);
+
     public static Caller Of(HttpContext context) => context.Features.GetRequiredFeature<Caller>();
 
     /// <summary>Names this caller in a command that is sent for it. It replaces what the client may have put there.</summary>

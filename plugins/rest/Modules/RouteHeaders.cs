@@ -10,9 +10,8 @@ internal static class RouteHeaders
         + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     public static Dictionary<string, string> OfRequest(HttpRequest request) => request.Headers
-        .Select(static header => (Name: header.Key.ToLowerInvariant(), Value: header.Value.ToString()))
-        .Where(static header => RouteHeaderRules.ReachesModule(header.Name))
-        .ToDictionary();
+        .Where(static header => RouteHeaderRules.ReachesModule(header.Key))
+        .ToDictionary(static header => header.Key.ToLowerInvariant(), static header => header.Value.ToString());
 
     /// <summary>Gives the response an origin of its own, in which a browser runs no script and loads nothing.</summary>
     public static void Confine(HttpResponse response)

@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+using System.Text.RegularExpressions;
 using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.Plugins.Rest.Routes;
 using MgrPlatform.Plugins.Rest.Server;
@@ -8,14 +10,14 @@ using Microsoft.AspNetCore.Http.Features;
 namespace MgrPlatform.Plugins.Rest.Modules;
 
 /// <summary>Passes requests below <c>module/NAME/routes</c> to that module. The manager matches the path and checks permission.</summary>
-internal sealed class RouteProxy(ModuleHost host)
+internal sealed partial class RouteProxy(ModuleHost host)
 {
     public const string Pattern = RouteScope.Root + "/module/{name}/routes/{**path}";
 
     // The manager handles 2,048 of these calls at a time. One module's slow routes must leave room for the others.
     private const int MaxPerModule = 1024;
     private const int MaxInTotal = 2048;
-    private const int MaxAuditedPath = 200;
+    private const int MaxQuotedPath = 200;
 
     // A response stays in memory until its client has read it.
     private const int MaxBytesBeingSent = 512 << 20;
@@ -27,7 +29,8 @@ internal sealed class RouteProxy(ModuleHost host)
     private static readonly string[] Methods = ["GET", "POST", "PUT", "PATCH", "DELETE"];
 
     private readonly Lock _gate = new();
-    private readonly List<string> _running = [];
+    private readonly Dictionary<string, int> _running = new(StringComparer.Ordinal);
+    private int _runningInTotal;
     private long _bytesBeingSent;
 
     public IEnumerable<RestRoute> Routes =>
@@ -38,10 +41,21 @@ internal sealed class RouteProxy(ModuleHost host)
     public static string DocumentOf(string module) => $"{RouteScope.Root}/module/{Uri.EscapeDataString(module)}/openapi.json";
 
     /// <summary>The request's path as the client has sent it, before the server decodes it and resolves dot segments.</summary>
-    public static string TargetOf(HttpContext context) =>
-        context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
+    public static string TargetOf(HttpContext context)
+    {
+        var target = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        target = target.IndexOf('?', StringComparison.Ordinal) is >= 0 and var query ? target[..query] : target;
+        return target.StartsWith('/') ? target : SchemeAndHost().Replace(target, "");
+    }
 
     public static bool Serves(PathString path) => path.Value?.Split('/') is ["", "api", "v2", "module", _, "routes", ..];
+
+    /// <summary>
+    /// The start of a target in absolute form. The server would read a fragment or an unusual host as the end of the path or as its start,
+    /// so such a target does not match, and is refused.
+    /// </summary>
+    [GeneratedRegex(@"\Ahttps?://[A-Za-z0-9._:\[\]-]+(?=/[^#\s]*\z)")]
+    private static partial Regex SchemeAndHost();
 
     /// <summary>The path below the module's root, still percent-encoded, so that <c>%2F</c> and <c>%252F</c> stay distinct.</summary>
     private static string PathOf(HttpContext context)
@@ -52,7 +66,7 @@ internal sealed class RouteProxy(ModuleHost host)
             throw ProblemException.BadRequest("the path of a module's route must begin with '/' and must not contain '.' or '..' segments");
         }
 
-        return "/" + string.Join('/', target.Split('/').Skip(RootSegments));
+        return "/" + target.Split('/', RootSegments + 1).ElementAtOrDefault(RootSegments);
     }
 
     private static int StatusOf(int errno) =>
@@ -103,10 +117,7 @@ internal sealed class RouteProxy(ModuleHost host)
         }
         finally
         {
-            lock (_gate)
-            {
-                _running.Remove(module);
-            }
+            Leave(module);
         }
     }
 
@@ -146,13 +157,28 @@ internal sealed class RouteProxy(ModuleHost host)
     {
         lock (_gate)
         {
-            if (_running.Count >= MaxInTotal || _running.Count(running => running == module) >= MaxPerModule)
+            if (_runningInTotal >= MaxInTotal || _running.GetValueOrDefault(module) >= MaxPerModule)
             {
                 throw Overloaded(
                     context, $"too many requests to routes are in progress (at most {MaxPerModule} per module and {MaxInTotal} in total)");
             }
 
-            _running.Add(module);
+            _runningInTotal++;
+            _running[module] = _running.GetValueOrDefault(module) + 1;
+        }
+    }
+
+    private void Leave(string module)
+    {
+        lock (_gate)
+        {
+            _runningInTotal--;
+
+            // Clients choose the names, so unused ones must not accumulate.
+            if (--_running[module] == 0)
+            {
+                _running.Remove(module);
+            }
         }
     }
 
@@ -161,14 +187,21 @@ internal sealed class RouteProxy(ModuleHost host)
         var request = context.Request;
         var path = PathOf(context);
         using var body = new MemoryStream();
-        await request.Body.CopyToAsync(body, context.RequestAborted);
+        if (context.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody)
+        {
+            await request.Body.CopyToAsync(body, context.RequestAborted);
+        }
+
         return new RouteCall(module, HttpMethods.IsHead(request.Method) ? "GET" : request.Method.ToUpperInvariant(), path)
         {
-            Query = request.Query.ToDictionary(static pair => pair.Key, static pair => pair.Value.OfType<string>().ToArray()),
+            Query = request.QueryString.HasValue
+                ? request.Query.ToDictionary(static pair => pair.Key, static pair => pair.Value.OfType<string>().ToArray())
+                : ReadOnlyDictionary<string, string[]>.Empty,
             Headers = RouteHeaders.OfRequest(request),
             Body = body.GetBuffer().AsMemory(0, (int)body.Length),
             Caller = Caller.Of(context).Identity,
             KeyKind = Caller.Of(context).Kind,
+            AuditName = AuditLog.NameOf(context),
         };
     }
 
@@ -180,22 +213,19 @@ internal sealed class RouteProxy(ModuleHost host)
         ? throttle.InTurnAsync(() => CallAsync(context, call, CancellationToken.None), context.RequestAborted)
         : CallAsync(context, call, context.RequestAborted);
 
-    /// <summary>
-    /// Only the manager knows which route matches, so the first attempt has no write permission. If it is denied, the route makes
-    /// changes: the call then requires a key that may write, is audited, and is repeated with write permission.
-    /// </summary>
+    /// <summary>Only the manager knows which route matches. It refuses a route that writes, or records it in the audit log.</summary>
     private async Task<RouteCallResult> CallAsync(HttpContext context, RouteCall call, CancellationToken cancellationToken)
     {
+        var caller = Caller.Of(context);
         try
         {
-            return await host.CallRouteAsync(call, cancellationToken);
+            return await host.CallRouteAsync(call with { MayWrite = caller.MayWriteToRoutes && caller.IsValid() }, cancellationToken);
         }
         catch (ModuleCallException refused) when (Math.Abs(refused.Errno) == ErrorCode.AccessDenied)
         {
-            var request = $"{call.Method} {RootOf(call.Module)}{call.Path[..Math.Min(call.Path.Length, MaxAuditedPath)]}";
-            Caller.Of(context).RequireRouteWrite(request);
-            await new AuditLog(host).RecordAsync(context, request.Replace("'", "%27", StringComparison.Ordinal));
-            return await host.CallRouteAsync(call with { MayWrite = true }, cancellationToken);
+            caller.RequireRouteWrite($"{call.Method} {RootOf(call.Module)}{call.Path[..Math.Min(call.Path.Length, MaxQuotedPath)]}");
+            AuditLog.RequireValidKey(context);
+            throw;
         }
     }
 

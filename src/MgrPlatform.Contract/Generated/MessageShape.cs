@@ -7,7 +7,8 @@ public sealed partial class MessageShape
     private static readonly Dictionary<string, string[]> NamesByPath = new()
     {
         ["begin_transaction.params"] = [],
-        ["call_route.params"] = ["module", "method", "path", "query", "headers", "body_base64", "caller", "key_kind", "may_write"],
+        ["call_route.params"] = ["module", "method", "path", "query", "headers", "body_base64", "caller", "key_kind", "may_write",
+            "audit_name"],
         ["cluster_log.params"] = ["channel", "level", "message"],
         ["command.result"] = ["table", "tables", "findings", "failure", "retval", "stdout", "stdout_base64", "stderr"],
         ["command.result.findings"] = ["items", "headline", "severity", "context", "sections", "summary", "incomplete", "fail_on",

@@ -9,5 +9,8 @@ internal readonly record struct CallOutcome(JsonElement Response, CommandResult?
     /// <summary>The module's handler threw an exception, and the failure's status is its stack trace.</summary>
     public bool HasThrown { get; init; }
 
+    /// <inheritdoc cref="Runtimes.RunnerCall.ReleaseReply"/>
+    public Action? Release { get; init; }
+
     public static CallOutcome Failed(int errno, string status) => new(default, CommandResult.Failure(errno, status));
 }

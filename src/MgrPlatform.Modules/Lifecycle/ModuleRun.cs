@@ -359,7 +359,7 @@ internal sealed class ModuleRun
             var reply = await HoldPermitAsync(id, call.Reply).WaitAsync(remaining, _time, cancellationToken);
             _account.CountCall(_time.GetElapsedTime(command.Started));
             _log.UnknownMembers.CheckResult(request.Method, reply);
-            return new CallOutcome(reply);
+            return new CallOutcome(reply) { Release = call.ReleaseReply };
         }
         catch (TimeoutException)
         {

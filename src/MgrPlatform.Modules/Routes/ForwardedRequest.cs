@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 using static MgrPlatform.Modules.Basics.CallParameters;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
@@ -14,6 +15,7 @@ internal sealed class ForwardedRequest
     public const int MaxBodySize = 8 << 20;
 
     private const int MaxPathLength = 8192;
+    private const int MaxAuditNameLength = 200;
 
     /// <summary>A module must not learn the keys of its callers.</summary>
     private static readonly string[] Credentials = ["authorization", "proxy-authorization", "cookie", "x-api-key"];
@@ -37,6 +39,7 @@ internal sealed class ForwardedRequest
         }
 
         MayWrite = Flag(parameters, "may_write");
+        AuditName = OptionalText(parameters, "audit_name") is { } name ? ModuleText.Cut(name, MaxAuditNameLength) : null;
         _body = Convert.FromBase64String(OptionalText(parameters, "body_base64") ?? "");
         if (_body.Length > MaxBodySize || Path.Length > MaxPathLength)
         {
@@ -73,6 +76,9 @@ internal sealed class ForwardedRequest
     public bool IsFromAdmin => KeyKind is "full" or "module_admin";
 
     public bool MayWrite { get; }
+
+    /// <summary>The client's name in the audit log; null if the request is not audited.</summary>
+    public string? AuditName { get; }
 
     /// <summary>Applies the charset that the client has declared, so that the SDKs need to read only UTF-8.</summary>
     /// <returns>The response for a body that cannot be decoded, or null.</returns>

@@ -17,8 +17,16 @@ namespace MgrPlatform.Modules.Routes;
 /// <summary>Handles <c>call_route</c>. A request takes the path of a command, so a reload neither refuses nor drops it.</summary>
 internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, ActionTriggers triggers, ActionGate gate) : IHostFeature
 {
+    private readonly RouteAudit _audit = new(entry => env.Backend.WriteClusterLog(entry), env.Time);
+
     public void Register(FeatureRegistry registry)
     {
+        registry.AddStep("route audit", _audit.WriteDue);
+        registry.AfterDrain.Add(() =>
+        {
+            _audit.WriteAll();
+            return Task.CompletedTask;
+        });
         registry.Sections.Add(RouteDeclaration.Section);
         registry.Calls.AddPlanned("call_route", CallEffect.Change, Needs.CallRoutes, Plan);
         registry.Request = async (parameters, cancellationToken) =>
@@ -37,7 +45,7 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
         return new CallPlan.Route(agent.Name, request.Method == "GET", async guardWrite =>
         {
             var reply = await ForwardAsync(caller, agent, request, parameters, guardWrite, cancellationToken);
-            return new RpcReply(reply.Write);
+            return reply.ToResult();
         });
     }
 
@@ -58,7 +66,7 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
         async Task<RouteReply> SendAsync(ModuleRun run)
         {
             // Matched against the run that handles it: an upgrade may have changed the route's permission.
-            var match = RouteMatch.Find(agent.Name, [.. run.Declarations.All<RouteDeclaration>()], request.Method, request.Path);
+            var match = RouteMatch.Find(agent.Name, run.Declarations.All<RouteDeclaration>(), request.Method, request.Path);
             Authorize(request, match.Route, guardWrite);
             if (request.ConvertToUtf8() is { } refusal)
             {
@@ -68,6 +76,7 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
             if (sender is not null)
             {
                 agent.ReceiveSecrets(sender.Agent, MessageTexts.Of(parameters));
+                Audit(sender.Agent, request, match.Route);
             }
 
             using var trigger = triggers.Begin(agent.Name, "route", match.Route.Name, $" by {request.Caller}");
@@ -76,6 +85,14 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
             return sender is null
                 ? await HandleAsync()
                 : await gate.ForwardAsync(sender, agent.Name, $"route '{match.Route.Name}'", HandleAsync);
+        }
+    }
+
+    private void Audit(ModuleAgent gateway, ForwardedRequest request, RouteDeclaration route)
+    {
+        if (route.Permission != "r" && request.AuditName is { } client)
+        {
+            _audit.Record(new(gateway.Name, client, request.Module, route.Method, route.Path), gateway.Secrets.Apply(request.Path));
         }
     }
 
@@ -88,7 +105,7 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
 
         var subject = $"the route '{route.Name}' of module '{request.Module}'";
 
-        // Not EACCES, which invites the sender to repeat the call with write permission.
+        // Not EACCES, which the sender takes for a key that is read-only.
         if (route.Permission == RouteDeclaration.Admin && !request.IsFromAdmin)
         {
             throw new ModuleCallException(
@@ -116,8 +133,9 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
         {
             if (outcome.Failure is null)
             {
-                return RouteReply.Read(
+                var reply = RouteReply.Read(
                     outcome.Response, text => agent.Log.Write(LogLevel.Warning, ModuleLog.ProtocolSource, $"the {route} {text}"));
+                return reply with { Release = outcome.Release };
             }
         }
         catch (FormatException error)

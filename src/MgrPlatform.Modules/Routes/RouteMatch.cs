@@ -17,20 +17,30 @@ internal sealed record RouteMatch(RouteDeclaration Route, string[] Segments)
     public static RouteMatch Find(string module, IEnumerable<RouteDeclaration> routes, string method, string path)
     {
         var segments = Array.ConvertAll(RouteDeclaration.Split(path), Uri.UnescapeDataString);
-        var fitting = routes.Where(route => Fits(route, segments)).OrderBy(Precedence, StringComparer.Ordinal).ToList();
-        if (fitting.Count == 0)
+        method = method == "HEAD" ? "GET" : method;
+        RouteDeclaration? best = null;
+        foreach (var route in routes)
         {
-            throw new ModuleCallException(-Errno.NotFound, $"module '{module}' has no route '{ModuleText.OneLine(path)}'");
+            if (route.Method == method && Fits(route, segments) && (best is null || Precedes(route, best)))
+            {
+                best = route;
+            }
         }
 
-        if (fitting.Find(route => route.Method == (method == "HEAD" ? "GET" : method)) is { } found)
-        {
-            return new RouteMatch(found, segments);
-        }
-
-        var methods = string.Join(", ", fitting.Select(static route => route.Method).Distinct());
-        throw new ModuleCallException(-Errno.NotSupported, $"the route '{fitting[0].Path}' of module '{module}' allows only {methods}");
+        return best is null ? throw Refuse(module, routes, segments, path) : new RouteMatch(best, segments);
     }
+
+    private static ModuleCallException Refuse(string module, IEnumerable<RouteDeclaration> routes, string[] segments, string path)
+    {
+        var fitting = routes.Where(route => Fits(route, segments)).OrderBy(Precedence, StringComparer.Ordinal).ToList();
+        var methods = string.Join(", ", fitting.Select(static route => route.Method).Distinct());
+        return fitting.Count == 0
+            ? new(-Errno.NotFound, $"module '{module}' has no route '{ModuleText.OneLine(path)}'")
+            : new(-Errno.NotSupported, $"the route '{fitting[0].Path}' of module '{module}' allows only {methods}");
+    }
+
+    private static bool Precedes(RouteDeclaration first, RouteDeclaration second) =>
+        string.CompareOrdinal(Precedence(first), Precedence(second)) < 0;
 
     private static bool Fits(RouteDeclaration route, string[] segments) => route.Segments.Length == segments.Length
         && route.Segments.Zip(segments).All(

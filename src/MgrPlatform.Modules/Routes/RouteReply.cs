@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
@@ -5,6 +6,7 @@ using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Findings;
+using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Tables;
 using static MgrPlatform.Modules.Basics.DeclarationFields;
 
@@ -17,6 +19,17 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
     private const int MaxBodySize = 64 << 20;
     private const int MaxHeaders = 64;
     private const int MaxHeaderLength = 4096;
+
+    /// <summary>More than the punctuation of one JSON member.</summary>
+    private const int MemberBytes = 8;
+
+    /// <summary>Frees the module's response, after which <see cref="Body"/> is invalid.</summary>
+    public Action? Release { get; init; }
+
+    public byte[] Body { get => Encoded?.GetBytesFromBase64() ?? field; init; } = Body;
+
+    /// <summary>Valid base64 from the module, which is passed on without being decoded. It takes the place of the body.</summary>
+    private JsonElement? Encoded { get; init; }
 
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
     public static RouteReply Read(JsonElement response, Action<string> warn)
@@ -32,19 +45,31 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
             throw new FormatException("'status' must be a whole number from 200 to 599");
         }
 
-        var (body, contentType) = ReadBody(response, warn);
-        if (body.Length > MaxBodySize)
+        var (body, encoded, contentType) = ReadBody(response, warn);
+        var length = encoded?.DecodedLength ?? body.Length;
+        if (length > MaxBodySize)
         {
-            throw new FormatException($"its body has {body.Length} bytes; at most {MaxBodySize >> 20} MiB are allowed");
+            throw new FormatException($"its body has {length} bytes; at most {MaxBodySize >> 20} MiB are allowed");
         }
 
         var headers = ReadHeaders(response);
         headers.TryAdd("content-type", contentType);
-        return RouteProblems.Complete(new RouteReply((int)status.Value, headers, body));
+        return RouteProblems.Complete(new RouteReply((int)status.Value, headers, body) { Encoded = encoded?.Value });
     }
 
-    /// <summary>Writes the result of <c>call_route</c>.</summary>
-    public void Write(Utf8JsonWriter writer)
+    /// <summary>The result of <c>call_route</c>.</summary>
+    public RpcReply ToResult()
+    {
+        var length = Encoded is { } encoded ? JsonMarshal.GetRawUtf8Value(encoded).Length : Base64.GetMaxEncodedToUtf8Length(Body.Length);
+        foreach (var (name, value) in Headers)
+        {
+            length += name.Length + (2 * value.Length) + MemberBytes;
+        }
+
+        return new RpcReply(Write) { MaxLength = length + (8 * MemberBytes), Release = Release };
+    }
+
+    private void Write(Utf8JsonWriter writer)
     {
         writer.WriteNumber("status", Status);
         writer.WriteStartObject("headers");
@@ -54,26 +79,42 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
         }
 
         writer.WriteEndObject();
-        writer.WriteBase64String("body_base64", Body);
+        writer.WritePropertyName("body_base64");
+        if (Encoded is { } encoded)
+        {
+            writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(encoded), skipInputValidation: true);
+        }
+        else
+        {
+            writer.WriteBase64StringValue(Body);
+        }
     }
 
-    private static (byte[] Body, string ContentType) ReadBody(JsonElement response, Action<string> warn)
+    private static (byte[] Body, (JsonElement Value, int DecodedLength)? Encoded, string ContentType) ReadBody(
+        JsonElement response, Action<string> warn)
     {
         if (TableReply.Find(response) is { } tables)
         {
-            return (JsonBytes.Write(tables.WriteObjects).ToArray(), "application/json");
+            return (JsonBytes.Write(tables.WriteObjects).ToArray(), null, "application/json");
         }
 
         if (response.TryGetProperty("json", out var json))
         {
             var rendered = TryGet(response, "findings", out var findings) ? RenderFindings(findings, json, warn) : null;
-            return (rendered ?? JsonMarshal.GetRawUtf8Value(json).ToArray(), "application/json");
+            return (rendered ?? JsonMarshal.GetRawUtf8Value(json).ToArray(), null, "application/json");
         }
 
         if (TryGet(response, "body_base64", out var encoded))
         {
-            return encoded.ValueKind == JsonValueKind.String && encoded.TryGetBytesFromBase64(out var bytes)
-                ? (bytes, "application/octet-stream")
+            var isText = encoded.ValueKind == JsonValueKind.String;
+            if (isText && Base64.IsValid(JsonMarshal.GetRawUtf8Value(encoded)[1..^1], out var length))
+            {
+                return ([], (encoded, length), "application/octet-stream");
+            }
+
+            // Some JSON writers escape '+' or '/'.
+            return isText && encoded.TryGetBytesFromBase64(out var bytes)
+                ? (bytes, null, "application/octet-stream")
                 : throw new FormatException("'body_base64' is not base64");
         }
 
@@ -83,7 +124,7 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
             text = body.ValueKind == JsonValueKind.String ? body.GetString()! : throw new FormatException("'body' is not a string");
         }
 
-        return (Encoding.UTF8.GetBytes(text), "text/plain; charset=utf-8");
+        return (Encoding.UTF8.GetBytes(text), null, "text/plain; charset=utf-8");
     }
 
     /// <returns>Null if they cannot be rendered. That does not fail the route, which may return any JSON.</returns>

@@ -13,6 +13,9 @@ public sealed record RunnerCall(Task<JsonElement> Reply, Action Cancel)
     /// <summary>Completes <see cref="Reply"/> without a result, for a cancelled call that will get no response.</summary>
     public Action Forget { get; init; } = static () => { };
 
+    /// <summary>Lets the memory of the result be reused, which is optional. Nothing may read the result afterwards.</summary>
+    internal Action? ReleaseReply { get; init; }
+
     /// <summary>Waits for the response. If the token is cancelled first, notifies the module and throws.</summary>
     public async Task<JsonElement> WaitAsync(CancellationToken cancellationToken)
     {

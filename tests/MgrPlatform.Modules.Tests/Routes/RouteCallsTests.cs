@@ -179,6 +179,34 @@ public sealed class RouteCallsTests : IAsyncLifetime
         Assert.Throws<FormatException>(() => FakeHost.Declare(JsonElement.Parse($$"""{"routes": [{{routes}}]}"""))).Message,
         StringComparison.Ordinal);
 
+    [Fact]
+    public async Task Only_a_permitted_request_to_a_route_that_writes_is_audited_before_its_handler_runs()
+    {
+        await CallAsync("GET", "/osds/1");
+        await RefusalAsync(() => CallAsync("DELETE", "/osds/1", mayWrite: false));
+        await RefusalAsync(() => CallAsync("PUT", "/osds/1"));
+        string[] seen = [];
+        _handler = call =>
+        {
+            seen = [.. _host.Backend.ClusterLog.Where(static line => line.Channel == "audit").Select(static line => line.Message)];
+            call.Reply("{}");
+        };
+
+        await CallAsync("DELETE", "/osds/1");
+
+        Assert.Equal(["rest: key 'ops' sends 'DELETE /api/v2/module/flaps/routes/osds/1'"], seen);
+    }
+
+    [Theory]
+    [InlineData("++//QQ==")]
+    [InlineData(@"\u002B+\//QQ==")]
+    public async Task A_binary_body_arrives_whole_with_or_without_escapes(string encoded)
+    {
+        _handler = call => call.Reply($$"""{"body_base64": "{{encoded}}"}""");
+
+        Assert.Equal("++//QQ==", $"{(await CallAsync("GET", "/"))["body_base64"]}");
+    }
+
     private static string Body(JsonNode reply) => Encoding.UTF8.GetString(Convert.FromBase64String($"{reply["body_base64"]}"));
 
     private static Task<ModuleCallException> RefusalAsync(Func<Task> call) => Assert.ThrowsAsync<ModuleCallException>(call);
@@ -188,6 +216,7 @@ public sealed class RouteCallsTests : IAsyncLifetime
         var parameters = new JsonObject
         {
             ["module"] = module, ["method"] = method, ["path"] = path, ["may_write"] = mayWrite, ["caller"] = "ops",
+            ["audit_name"] = "key 'ops'",
             ["headers"] = new JsonObject { ["Accept"] = "a", ["Authorization"] = "Bearer b", ["cookie"] = "c" },
         };
         if (keyKind is not null)

@@ -405,6 +405,43 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Messages_of_a_batch_arrive_whole_and_in_order()
+    {
+        var connection = Start();
+        int[] lengths = [1, 20_000, 20_000, 0, 100_000, 5];
+
+        WriteBatch.Begin();
+        Array.ForEach(lengths, length => connection.Notify("text", writer => writer.WriteString("text", new string('x', length))));
+        WriteBatch.End();
+
+        foreach (var length in lengths)
+        {
+            Assert.Equal(length, $"{(await ReadAsync())["params"]!["text"]}".Length);
+        }
+    }
+
+    [Theory]
+    [InlineData("route", true)]
+    [InlineData("command", false)]
+    public async Task Only_the_response_of_a_route_holds_writes_back_and_not_while_the_next_line_is_incomplete(string method, bool isHeld)
+    {
+        var connection = Start();
+        var call = connection.Begin(method, static _ => { });
+        var wasHeld = call.Reply.ContinueWith(
+            _ =>
+            {
+                connection.Notify("forwarded", static _ => { });
+                return !WriteBatch.Ended.IsCompleted;
+            },
+            CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+
+        var lines = $$$"""{"id":{{{(await ReadAsync())["id"]}}},"result":{}}""" + "\n{\"id\":";
+        await _theirs.WriteAsync(Encoding.UTF8.GetBytes(lines), TestContext.Current.CancellationToken);
+
+        Assert.Equal(("forwarded", isHeld), ((string?)(await ReadAsync())["method"], await wasHeld));
+    }
+
+    [Fact]
     public async Task An_oversized_outgoing_message_fails_only_its_own_call()
     {
         var connection = Start(new RpcLimits { MessageBytes = 1000 });

@@ -216,6 +216,7 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
             Caller = Text(parameters, "caller"),
             KeyKind = Enum.Parse<ApiKeyKind>($"{parameters["key_kind"] ?? "unknown"}".Replace("_", "", StringComparison.Ordinal), true),
             MayWrite = (bool)parameters["may_write"]!,
+            AuditName = (string?)parameters["audit_name"],
         });
         return new JsonObject
         {

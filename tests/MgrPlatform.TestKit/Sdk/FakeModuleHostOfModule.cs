@@ -109,7 +109,7 @@ public sealed class FakeModuleHost<TModule> : IAsyncDisposable
         request["params"] = values;
         var response = await CallAsync("route", request, default);
         var body = response["body_base64"] is { } bytes
-            ? Convert.FromBase64String((string)bytes!)
+            ? Base64Json.Find(bytes) ?? Convert.FromBase64String((string)bytes!)
             : Encoding.UTF8.GetBytes((string?)response["body"] ?? ResultText.Format(response["json"], "json"));
         return new RouteCallResult((int)response["status"]!, response["headers"].Deserialize<Dictionary<string, string>>()!, body);
     }

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -47,7 +48,23 @@ internal sealed record ReplyLimit(long Bytes = 16 * 1024 * 1024)
     {
         var options = new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
         using var counter = new Utf8JsonWriter(Stream.Null, options);
-        result.WriteTo(counter);
-        return counter.BytesCommitted + counter.BytesPending + EnvelopeBytes <= Bytes;
+        long encodedBytes = 0;
+        counter.WriteStartObject();
+        foreach (var (name, member) in result)
+        {
+            counter.WritePropertyName(name);
+            var bytes = Base64Json.Find(member);
+            if (member is null || bytes is not null)
+            {
+                counter.WriteNullValue();
+                encodedBytes += Base64.GetMaxEncodedToUtf8Length(bytes?.Length ?? 0);
+            }
+            else
+            {
+                member.WriteTo(counter);
+            }
+        }
+
+        return counter.BytesCommitted + counter.BytesPending + encodedBytes + EnvelopeBytes <= Bytes;
     }
 }

@@ -30,6 +30,11 @@ internal static class RouteJson
             parameters["key_kind"] = kind;
         }
 
+        if (call.AuditName is not null)
+        {
+            parameters["audit_name"] = call.AuditName;
+        }
+
         return parameters;
     }
 
@@ -37,7 +42,7 @@ internal static class RouteJson
         Array.Find(KeyKinds, known => known.Name == Replies.Text(request, "key_kind")).Kind;
 
     public static RouteCallResult Result(JsonElement result) =>
-        new((int)Replies.Integer(result, "status"), Headers(result), Convert.FromBase64String(Replies.Text(result, "body_base64") ?? ""));
+        new((int)Replies.Integer(result, "status"), Headers(result), Replies.Member(result, "body_base64")?.GetBytesFromBase64() ?? []);
 
     /// <summary>The response for what a route's method returned.</summary>
     public static JsonObject Response(object? returned)
@@ -47,8 +52,8 @@ internal static class RouteJson
         {
             null => ("body", JsonValue.Create("")),
             string text => ("body", JsonValue.Create(text)),
-            byte[] bytes => ("body_base64", JsonValue.Create(Convert.ToBase64String(bytes))),
-            ReadOnlyMemory<byte> bytes => ("body_base64", JsonValue.Create(Convert.ToBase64String(bytes.Span))),
+            byte[] bytes => ("body_base64", Base64Json.Of(bytes)),
+            ReadOnlyMemory<byte> bytes => ("body_base64", Base64Json.Of(bytes.ToArray())), // A service may reuse it after the request.
             var value => ("json", ModuleJson.From(value)),
         };
         var json = new JsonObject { ["status"] = response.Status, ["headers"] = Headers(response.Headers), [member] = body };

@@ -11,9 +11,9 @@ internal static class LargeJson
 
     private const int IndexRowBytes = 12;
 
-    public static JsonDocument Parse(byte[] json)
+    public static JsonDocument Parse(ReadOnlyMemory<byte> json)
     {
-        var document = JsonDocument.Parse(json.AsMemory());
+        var document = JsonDocument.Parse(json);
         if (json.Length > MaxSmallLength)
         {
             // The parser has rented an index as long as the text, and returned it to the shared pool, which keeps one for each thread.

@@ -1,6 +1,8 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.PluginSdk.Runner;
 
 namespace MgrPlatform.Modules.Runtimes.Rpc;
 
@@ -32,9 +34,7 @@ internal readonly record struct MessageHead(long? Id, string? Method, string Mem
     /// <summary>Moves the value out of its buffer.</summary>
     public byte[] ToLine(OutputBuffer value)
     {
-        var id = Id is { } number ? $"\"id\":{number}," : IsError ? "\"id\":null," : "";
-        var method = Method is null ? "" : $"\"method\":\"{Method}\",";
-        var head = $"{{\"jsonrpc\":\"2.0\",{id}{method}\"{Member}\":";
+        var head = Format();
         var line = GC.AllocateUninitializedArray<byte>(head.Length + value.Length + LineEnd.Length);
         Encoding.ASCII.GetBytes(head, line);
         value.MoveTo(line.AsSpan(head.Length));
@@ -49,5 +49,22 @@ internal readonly record struct MessageHead(long? Id, string? Method, string Mem
         return ToLine(value);
     }
 
+    public LineBuffer ToPooledLine(Action<Utf8JsonWriter> writeValue, int maxValueLength)
+    {
+        var line = new LineBuffer(maxValueLength + MaxLength);
+        Encoding.ASCII.GetBytes(Format(), line);
+        JsonBytes.WriteTo(line, writeValue);
+        line.Write(LineEnd);
+        return line;
+    }
+
     public byte[] ToFileLine(string path) => (this with { Member = Member + FileSuffix }).ToLine(writer => writer.WriteStringValue(path));
+
+    private string Format() => (Id, Method) switch
+    {
+        ({ } id, null) => $"{{\"jsonrpc\":\"2.0\",\"id\":{id},\"{Member}\":",
+        ({ } id, _) => $"{{\"jsonrpc\":\"2.0\",\"id\":{id},\"method\":\"{Method}\",\"{Member}\":",
+        (null, null) => $"{{\"jsonrpc\":\"2.0\",\"id\":null,\"{Member}\":",
+        (null, _) => $"{{\"jsonrpc\":\"2.0\",\"method\":\"{Method}\",\"{Member}\":",
+    };
 }

@@ -1,9 +1,11 @@
+using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Threading.Channels;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Runner;
 
 namespace MgrPlatform.Modules.Runtimes.Rpc;
 
@@ -14,6 +16,9 @@ internal sealed class Outbox(RpcLimits limits, MessageFiles? files, Action onOve
 {
     /// <summary>A message up to this size is never refused, so that pings and errors pass while large messages wait.</summary>
     public const int ShortBytes = 4096;
+
+    /// <summary>Queued messages are copied into one write up to this size.</summary>
+    private const int BatchBytes = 32 * 1024;
 
     private readonly ByteBudget _buffered = new(limits.BufferBytes);
     private readonly ByteBudget _backlog = new(limits.OutboxBytes);
@@ -55,23 +60,22 @@ internal sealed class Outbox(RpcLimits limits, MessageFiles? files, Action onOve
                 -Errno.TooLong, $"a message of {value.Length} bytes is above the limit of {limits.MessageBytes}");
         }
 
-        var isRefusable = value.Length > ShortBytes && !head.IsNotification && !head.IsError;
-        var line = head.ToLine(value);
-        if (isRefusable)
-        {
-            Reserve(head, line.Length);
-            Enqueue(new OutgoingLine(line, descriptor, _buffered, onWritten));
-        }
-        else
-        {
-            EnqueueToBacklog(new OutgoingLine(line, descriptor, _backlog, onWritten));
-        }
+        EnqueueLine(head, new OutgoingLine(head.ToLine(value), descriptor, _backlog, onWritten), value.Length);
     }
 
     /// <summary>Queues the response to a request.</summary>
     /// <exception cref="ModuleCallException">As for <see cref="Send"/>.</exception>
     public void SendResult(long id, RpcReply reply, Action onWritten)
     {
+        if (reply.MaxLength is { } length && MessageHead.Fits(length, limits.MessageBytes))
+        {
+            var head = MessageHead.Result(id);
+            var line = head.ToPooledLine(reply.WriteTo, length);
+            reply.Release?.Invoke();
+            EnqueueLine(head, new OutgoingLine(line.Written, reply.Descriptor, _backlog, onWritten) { Buffer = line }, line.Length);
+            return;
+        }
+
         if (reply.LargeValue is { } json && files is { IsAccepted: false } && !MessageHead.Fits(json.Length, limits.MessageBytes))
         {
             var path = TryWriteFile(MessageHead.Result(id), json.Length, file => file.Write(json.Span), isRequired: true);
@@ -86,12 +90,55 @@ internal sealed class Outbox(RpcLimits limits, MessageFiles? files, Action onOve
 
     public async Task WriteAllAsync(Stream stream, CancellationToken cancellationToken)
     {
+        List<OutgoingLine> batch = [];
+
         // A wait that can be cancelled always continues on another thread. Complete ends this one instead.
-        await foreach (var line in _lines.Reader.ReadAllAsync(CancellationToken.None))
+        while (await _lines.Reader.WaitToReadAsync(CancellationToken.None))
         {
-            await line.WriteAsync(stream, cancellationToken);
-            line.Budget.Release(line.Bytes.Length);
-            line.OnWritten?.Invoke();
+            await WriteBatch.Ended;
+            var length = TakeBatch(batch);
+            if (batch is [var line])
+            {
+                await line.WriteAsync(stream, cancellationToken);
+            }
+            else
+            {
+                using var joined = new LineBuffer(length);
+                batch.ForEach(part => joined.Write(part.Bytes.Span));
+                await stream.WriteAsync(joined.Written, cancellationToken);
+            }
+
+            batch.ForEach(static written => written.Finish());
+            batch.Clear();
+        }
+    }
+
+    /// <summary>Takes the next line, and those after it that fit into the same write. A line with a descriptor is written alone.</summary>
+    /// <returns>Their total length.</returns>
+    private int TakeBatch(List<OutgoingLine> batch)
+    {
+        var length = 0;
+        while (_lines.Reader.TryPeek(out var line)
+            && (batch.Count == 0 || (length + line.Bytes.Length <= BatchBytes && (line.Descriptor ?? batch[0].Descriptor) is null)))
+        {
+            _lines.Reader.TryRead(out _);
+            batch.Add(line);
+            length += line.Bytes.Length;
+        }
+
+        return length;
+    }
+
+    private void EnqueueLine(MessageHead head, OutgoingLine line, int valueLength)
+    {
+        if (valueLength > ShortBytes && !head.IsNotification && !head.IsError)
+        {
+            Reserve(head, line.Bytes.Length);
+            Enqueue(line with { Budget = _buffered });
+        }
+        else
+        {
+            EnqueueToBacklog(line);
         }
     }
 

@@ -11,6 +11,17 @@ internal readonly record struct OutgoingLine(ReadOnlyMemory<byte> Bytes, SafeHan
     // .NET cannot wait asynchronously for room in a socket without sending. A runner that never reads fails its ping.
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>The pooled memory that holds <see cref="Bytes"/>, if any.</summary>
+    public IDisposable? Buffer { get; init; }
+
+    /// <summary>Call it when the line has been written.</summary>
+    public void Finish()
+    {
+        Buffer?.Dispose();
+        Budget.Release(Bytes.Length);
+        OnWritten?.Invoke();
+    }
+
     public ValueTask WriteAsync(Stream stream, CancellationToken cancellationToken) => Descriptor is null
         ? stream.WriteAsync(Bytes, cancellationToken)
         : WriteWithDescriptorAsync((NetworkStream)stream, Descriptor, cancellationToken);

@@ -23,6 +23,7 @@ public sealed class RpcConnection : IAsyncDisposable
     private const string JsonTypeError = "System.Text.Json.Rethrowable"; // JsonElement's Source for a value of another type.
     internal const int CallFailed = -32000;
 
+    private const int ReadBytes = 64 * 1024;
     private const string ParametersFile = "params" + MessageHead.FileSuffix;
     private const string ResultFile = "result" + MessageHead.FileSuffix;
 
@@ -34,7 +35,7 @@ public sealed class RpcConnection : IAsyncDisposable
     private readonly MessageFiles? _files;
     private readonly Outbox _outbox;
     private readonly RequestQueue _requests;
-    private readonly ConcurrentDictionary<long, TaskCompletionSource<JsonElement>> _calls = new();
+    private readonly ConcurrentDictionary<long, PendingReply> _calls = new();
     private readonly CancellationTokenSource _ended = new();
     private readonly TaskCompletionSource<string> _reason = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _nextId;
@@ -76,7 +77,7 @@ public sealed class RpcConnection : IAsyncDisposable
     public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters)
     {
         var id = Interlocked.Increment(ref _nextId);
-        var reply = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var reply = new PendingReply(isRoute: method == "route");
         var hasEnded = _reason.Task.IsCompleted;
         _calls[id] = reply;
         try
@@ -97,6 +98,7 @@ public sealed class RpcConnection : IAsyncDisposable
         return new RunnerCall(reply.Task, () => Notify("cancel", writer => writer.WriteNumber("id", id)))
         {
             IsUnsent = hasEnded,
+            ReleaseReply = () => reply.Memory?.Dispose(),
             Forget = () =>
             {
                 if (_calls.TryRemove(id, out var call))
@@ -126,7 +128,7 @@ public sealed class RpcConnection : IAsyncDisposable
         {
             if (_calls.TryRemove(id, out var call))
             {
-                call.TrySetException(new RpcException(reason));
+                call.Fail(new RpcException(reason));
             }
         }
     }
@@ -136,6 +138,19 @@ public sealed class RpcConnection : IAsyncDisposable
         End("");
         await _stream.DisposeAsync();
         await _loops; // The token source has no timer and is not disposed, because End may still use it on another thread.
+    }
+
+    /// <summary>Any message but a short one about a route may take long, and must not delay the writes of earlier ones.</summary>
+    private static void ContinueBatchIf(bool isForwarded)
+    {
+        if (isForwarded)
+        {
+            WriteBatch.Begin();
+        }
+        else
+        {
+            WriteBatch.End();
+        }
     }
 
     private async Task WriteAllAsync()
@@ -154,29 +169,14 @@ public sealed class RpcConnection : IAsyncDisposable
     private async Task ReadAllAsync()
     {
         long scanned = 0;
-        var reader = PipeReader.Create(_stream, new StreamPipeReaderOptions(bufferSize: 16 * 1024, leaveOpen: true));
+        var reader = PipeReader.Create(_stream, new StreamPipeReaderOptions(bufferSize: ReadBytes, leaveOpen: true));
         try
         {
             while (true)
             {
                 var read = await reader.ReadAsync(_ended.Token);
-                var buffer = read.Buffer;
-                while (buffer.Slice(scanned).PositionOf((byte)'\n') is { } end)
-                {
-                    var line = buffer.Slice(0, end);
-                    if (line.Length > _limits.MessageBytes)
-                    {
-                        End(TooLong());
-                        return;
-                    }
-
-                    OnLine(line);
-                    buffer = buffer.Slice(buffer.GetPosition(1, end));
-                    scanned = 0;
-                }
-
+                var buffer = TakeLines(read.Buffer, scanned);
                 scanned = buffer.Length; // A long line arrives in many pieces; scan each only once.
-
                 if (buffer.Length > _limits.MessageBytes)
                 {
                     End(TooLong());
@@ -210,6 +210,26 @@ public sealed class RpcConnection : IAsyncDisposable
         }
     }
 
+    /// <returns>What follows the last line that was handled. It stops at a line that is too long.</returns>
+    private ReadOnlySequence<byte> TakeLines(ReadOnlySequence<byte> buffer, long scanned)
+    {
+        try
+        {
+            while (buffer.Slice(scanned).PositionOf((byte)'\n') is { } end && buffer.Slice(0, end).Length <= _limits.MessageBytes)
+            {
+                OnLine(buffer.Slice(0, end));
+                buffer = buffer.Slice(buffer.GetPosition(1, end));
+                scanned = 0;
+            }
+
+            return buffer;
+        }
+        finally
+        {
+            WriteBatch.End();
+        }
+    }
+
     private string TooLong() => $"it sent a message above the limit of {_limits.MessageBytes} bytes";
 
     /// <summary>Lets the other side read what was wrong before the connection ends.</summary>
@@ -229,28 +249,34 @@ public sealed class RpcConnection : IAsyncDisposable
             return;
         }
 
-        var json = line.ToArray(); // A copy: the answer outlives the pipe's buffer.
-        if (!Utf8.IsValid(json))
+        if (line.Length > Outbox.ShortBytes)
+        {
+            WriteBatch.End();
+        }
+
+        // The message outlives the pipe's buffer. Only a route's response is known to end, so only that returns to the pool.
+        var length = (int)line.Length;
+        var pooled = length > ReadBytes ? new LineBuffer(length) : null;
+        var json = pooled?.GetMemory(length)[..length] ?? GC.AllocateUninitializedArray<byte>(length);
+        line.CopyTo(json.Span);
+        if (!Utf8.IsValid(json.Span))
         {
             throw new JsonException("it is not UTF-8");
         }
 
-        LoneSurrogates.Replace(json);
+        LoneSurrogates.Replace(json.Span);
         JsonDocument document;
         try
         {
             document = LargeJson.Parse(json);
         }
-        catch (JsonException) when (DeepMessage.Read(json) is { } deep)
+        catch (JsonException) when (DeepMessage.Read(json.Span) is { } deep)
         {
             OnTooDeep(deep);
             return;
         }
 
-        using (document)
-        {
-            OnMessage(document.RootElement, json.Length);
-        }
+        OnMessage(document.RootElement, length, pooled); // The document is not disposed, so that its values need no copy.
     }
 
     private void OnTooDeep(DeepMessage message)
@@ -269,7 +295,7 @@ public sealed class RpcConnection : IAsyncDisposable
         }
     }
 
-    private void OnMessage(JsonElement message, int length)
+    private void OnMessage(JsonElement message, int length, IDisposable? memory)
     {
         if (message.ValueKind != JsonValueKind.Object)
         {
@@ -282,10 +308,13 @@ public sealed class RpcConnection : IAsyncDisposable
             : null;
         if (message.TryGetProperty("method", out var methodValue) && methodValue.ValueKind == JsonValueKind.String)
         {
+            ContinueBatchIf(methodValue.ValueEquals("call_route"u8) && !message.TryGetProperty(ParametersFile, out _));
             OnCall(id, methodValue.GetString()!, message, length);
         }
         else if (id is { } replied && _calls.TryRemove(replied, out var call))
         {
+            ContinueBatchIf(call.IsRoute && !message.TryGetProperty(ResultFile, out _));
+            call.Memory = memory;
             OnReply(call, message);
         }
         else if (CallParameters.TextOrNull(message, ResultFile) is { } unwanted)
@@ -302,7 +331,7 @@ public sealed class RpcConnection : IAsyncDisposable
         }
     }
 
-    private void OnReply(TaskCompletionSource<JsonElement> call, JsonElement message)
+    private void OnReply(PendingReply call, JsonElement message)
     {
         try
         {
@@ -312,7 +341,7 @@ public sealed class RpcConnection : IAsyncDisposable
             }
             else if (message.TryGetProperty("result", out var result))
             {
-                call.TrySetResult(result.Clone());
+                call.TrySetResult(result);
             }
             else
             {
@@ -333,7 +362,7 @@ public sealed class RpcConnection : IAsyncDisposable
         {
             (parameters, length) = CallParameters.TextOrNull(message, ParametersFile) is { } path
                 ? TakeFile(path)
-                : (message.TryGetProperty("params", out var given) ? given.Clone() : default, length);
+                : (message.TryGetProperty("params", out var given) ? given : default, length);
         }
         catch (ModuleCallException unreadable) when (id is null)
         {

@@ -1,0 +1,19 @@
+using System.Text.Json;
+
+namespace MgrPlatform.Modules.Runtimes.Rpc;
+
+/// <summary>A request that waits for a runner's response.</summary>
+/// <param name="isRoute">
+/// The reading thread itself then runs the continuation, which passes the response on. A switch to another thread would cost more.
+/// </param>
+internal sealed class PendingReply(bool isRoute)
+    : TaskCompletionSource<JsonElement>(isRoute ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously)
+{
+    public bool IsRoute => isRoute;
+
+    /// <summary>The pooled memory that holds the result, if any.</summary>
+    public IDisposable? Memory { get; set; }
+
+    /// <summary>Never runs the continuation on this thread, so the caller may hold a lock.</summary>
+    public void Fail(Exception error) => _ = isRoute ? ThreadPool.QueueUserWorkItem(_ => TrySetException(error)) : TrySetException(error);
+}
