@@ -14,7 +14,7 @@ public sealed class CommandCallerTests
         Assert.Equal("ada", (string?)(await host.CallAsync("command", parameters, TestContext.Current.CancellationToken))["stdout"]);
     }
 
-    public sealed class Who : MgrModule
+    internal sealed class Who : MgrModule
     {
         [ModuleCommand("who", Description = "Print the caller")]
         public static string Print(CommandContext context) => context.Caller;
