@@ -82,12 +82,11 @@ public sealed class CheckCommandTests
     [Fact]
     public async Task An_extension_for_another_system_gets_a_warning()
     {
-        var version = (await ToolRun.RunAsync(
-            new("python3", ["-c", "import sysconfig; print(sysconfig.get_config_var('EXT_SUFFIX'))"]),
-            TestContext.Current.CancellationToken)).Output.Trim();
-        Write($"own/_a{version}", []);
+        const string Script = "import sysconfig; print(sysconfig.get_config_var('EXT_SUFFIX'))";
+        var suffix = (await ToolRun.RunAsync(_folder, "python3", "-c", Script)).Output.Trim();
+        Write($"own/_a{suffix}", []);
         Write("own/_a.cp311-win_amd64.pyd", []);
-        Write($"musl/_a{version.Replace("-gnu", "-musl", StringComparison.Ordinal)}", []);
+        Write($"musl/_a{suffix.Replace("-gnu", "-musl", StringComparison.Ordinal)}", []);
         Write("windows/_a.pyd", []);
         Write("macos/_a.abi3.so", [0xCF, 0xFA, 0xED, 0xFE]);
 
