@@ -26,6 +26,8 @@ from typing import TYPE_CHECKING, Any, ClassVar, Dict, List, Mapping, Optional, 
 import ceph_module
 
 # `X as X` exports a name to `mypy --strict`. An `__all__` would change what `from mgr_module import *` provides.
+from mgrp_runtime import ceph_members as _ceph_members
+from mgrp_runtime.ceph_members import CLIRequiresDB as CLIRequiresDB, MgrModuleRecoverDB as MgrModuleRecoverDB
 from mgrp_runtime.command_result import CommandResult as CommandResult
 from mgrp_runtime.commands import (
     CLICheckNonemptyFileInput as CLICheckNonemptyFileInput,
@@ -46,10 +48,8 @@ from mgrp_runtime.host import by_labels, current
 from mgrp_runtime.names import (
     API as API,
     CephReleases as CephReleases,
-    CLIRequiresDB as CLIRequiresDB,
     MgrDBNotAllowed as MgrDBNotAllowed,
     MgrDBNotReady as MgrDBNotReady,
-    MgrModuleRecoverDB as MgrModuleRecoverDB,
     MonCommandFailed as MonCommandFailed,
     NFS_GANESHA_SUPPORTED_FSALS as NFS_GANESHA_SUPPORTED_FSALS,
     NFS_POOL_NAME as NFS_POOL_NAME,
@@ -59,6 +59,7 @@ from mgrp_runtime.names import (
 )
 from mgrp_runtime.options import Option as Option, OptionValue as OptionValue, to_text, with_common
 from mgrp_runtime.osdmap import CRUSHMap as CRUSHMap, OSDMap as OSDMap, OSDMapIncremental as OSDMapIncremental
+from mgrp_runtime.own_names import assignable_property as _assignable_property, prefer_mixins as _prefer_mixins
 
 if TYPE_CHECKING:
     from typing import Literal
@@ -73,16 +74,42 @@ PerfCounterT = Dict[str, Any]
 _COUNTER_SERVICES = ("mds", "mon", "osd", "rbd-mirror", "cephfs-mirror", "rgw", "tcmu-runner", "ceph-exporter")
 
 
+def _read_option(module: _Common, key: str, default: OptionValue, localized: bool) -> OptionValue:
+    declared = _find_option(module, key)
+    value = current().options.value(key, localized)
+    if value is None:
+        value = _default_of(declared)
+    return default if value is None else value
+
+
+def _default_of(option: Any) -> Any:
+    value = option.get("default")
+    return str(value) if value is not None and "type" not in option else value
+
+
+def _find_option(module: _Common, key: str) -> Any:
+    for option in module.MODULE_OPTIONS:
+        if option["name"] == key:
+            return option
+    if key == "sqlite3_killpoint":  # Ceph's code for the database reads it.
+        return Option(key, 0, "int")
+    raise RuntimeError("option '%s' is not declared: add it to %s.MODULE_OPTIONS" % (key, type(module).__name__))
+
+
 class _Common:
     """What active and standby modules have in common."""
 
     MODULE_OPTIONS: List[Any] = []
     """The module's options, each an `Option`."""
+    MODULE_OPTION_DEFAULTS: Dict[str, Any] = {}
+    """The default of each option that has one. Needs mgrp 0.11.0."""
     module_name: str
 
     @classmethod
     def _register_options(cls, module_name: str) -> None:
         cls.MODULE_OPTIONS = with_common(cls.MODULE_OPTIONS)
+        defaults = {option["name"]: _default_of(option) for option in cls.MODULE_OPTIONS if "default" in option}
+        cls.MODULE_OPTION_DEFAULTS = {**cls.MODULE_OPTION_DEFAULTS, **defaults}
 
     @property
     def log(self) -> logging.Logger:
@@ -137,26 +164,11 @@ class _Common:
 
     def get_module_option(self, key: str, default: OptionValue = None) -> Any:
         """An option of this module: the stored value, else the declared default, else `default`."""
-        return self._option(key, default, False)
+        return _read_option(self, key, default, False)
 
     def get_localized_module_option(self, key: str, default: OptionValue = None) -> Any:
         """Like `get_module_option`, but a value stored for this manager takes precedence."""
-        return self._option(key, default, True)
-
-    def _option(self, key: str, default: OptionValue, localized: bool) -> OptionValue:
-        declared = self._declared(key)
-        value = current().options.value(key, localized)
-        if value is None:
-            value = declared.get("default")
-            if value is not None and "type" not in declared:
-                value = str(value)
-        return default if value is None else value
-
-    def _declared(self, key: str) -> Any:
-        for option in self.MODULE_OPTIONS:
-            if option["name"] == key:
-                return option
-        raise RuntimeError("option '%s' is not declared: add it to %s.MODULE_OPTIONS" % (key, type(self).__name__))
+        return _read_option(self, key, default, True)
 
     def get_store(self, key: str, default: Optional[str] = None) -> Optional[str]:
         """Read a key of the module's key-value store. Reads are local."""
@@ -234,6 +246,10 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
     def __init__(self, module_name: str, py_modules_ptr: object = None, this_ptr: object = None):
         super().__init__(py_modules_ptr, this_ptr)
         self.module_name = module_name
+
+    def __init_subclass__(cls, **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        _prefer_mixins(cls, MgrModule)
 
     @classmethod
     def _register_commands(cls, module_name: str) -> None:
@@ -449,18 +465,18 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
 
     def set_module_option(self, key: str, val: Any) -> None:
         """Store an option of this module; None goes back to the default."""
-        self._declared(key)
+        _find_option(self, key)
         current().set_option(self.module_name, key, to_text(val))
 
     def set_module_option_ex(self, module: str, key: str, val: Any) -> None:
         """Store an option of another module, which the capability "options" must list."""
         if module == self.module_name:
-            self._declared(key)
+            _find_option(self, key)
         current().set_option(module, key, to_text(val))
 
     def set_localized_module_option(self, key: str, val: Optional[str]) -> None:
         """Store an option for this manager alone."""
-        self._declared(key)
+        _find_option(self, key)
         current().set_option(self.module_name, "%s/%s" % (self.get_mgr_id(), key), to_text(val))
 
     def set_store(self, key: str, val: Optional[str]) -> None:
@@ -492,20 +508,22 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         """Write a key of the store as JSON."""
         self.set_store(key, json.dumps(val))
 
-    @property
+    @_assignable_property
     def data_dir(self) -> str:
         """A private directory on this manager that survives restarts of the module."""
         return current().data_dir
 
     def db_ready(self) -> bool:
-        """Always False in this base class."""
-        return False
+        """Whether `db` can be used now."""
+        return _ceph_members.is_database_ready(self)
 
-    @property
+    @_assignable_property
     def db(self) -> Any:
-        """Raises MgrDBNotReady in this base class. Use the store, or a file in `data_dir`."""
-        raise MgrDBNotReady("the manager's SQLite database lives in RADOS and is open only inside ceph-mgr; "
-                            "use set_store, or a file in self.data_dir")
+        """The module's SQLite database in RADOS, as in Ceph. It raises MgrDBNotReady with the reason if there is none.
+
+        Only a module for ceph-mgr has one, on a host with the modules of Ceph 17.2 or later. Needs mgrp 0.11.0.
+        """
+        return _ceph_members.get_database(self)
 
     # -- what the module says
 
@@ -604,7 +622,7 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         """The module's connected librados client. Needs the capability "rados"."""
         return self._ceph_rados()
 
-    @property
+    @_assignable_property
     def cephfs(self) -> Any:
         """The module's libcephfs client, initialized but not mounted. Needs the capability "rados"."""
         return current().librados.file_system()
@@ -640,3 +658,4 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
 
 
 _expose_methods(MgrModule)
+_ceph_members.add_to(MgrModule, MgrStandbyModule)

@@ -10,6 +10,8 @@ internal enum Traits
 {
     None = 0,
     Package = 1,
+
+    /// <summary>It is written for ceph-mgr and has the name of one of Ceph's modules. As a package, it is a copy of that module.</summary>
     PartOfCeph = 2,
     WaitsForStorage = 4,
     ThrowsWithoutStorage = 8,
@@ -121,7 +123,7 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
         return new Plugin(Name, folder, manifest ?? throw new InvalidOperationException(string.Join("; ", problems)), null, stamp)
         {
             ServesStandby = Standby == "serve",
-            IsPartOfCeph = Has(Traits.PartOfCeph),
+            IsPartOfCeph = Has(Traits.PartOfCeph) && !Has(Traits.Package),
         };
     }
 
@@ -136,6 +138,17 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
 
     private byte[] WriteManifest()
     {
+        if (Has(Traits.PartOfCeph))
+        {
+            return JsonSerializer.SerializeToUtf8Bytes(new JsonObject
+            {
+                ["name"] = Name,
+                ["version"] = $"{Version}",
+                ["language"] = "python",
+                [CephCompatibility.Field] = CephCompatibility.Value,
+            });
+        }
+
         var capabilities = new JsonObject
         {
             ["store"] = new JsonArray("*"),

@@ -217,7 +217,8 @@ internal sealed class Recovery(World world)
         foreach (var (module, call) in calls)
         {
             var reply = call.IsCompletedSuccessfully ? (await call).OutputText + (await call).Status : "no reply";
-            var wanted = $"{world.Wanted[module].Version}";
+            var code = world.Wanted[module];
+            var wanted = code.Has(Traits.PartOfCeph) ? $"{code.Version}\n" : $"{code.Version}"; // The host ends that line, as Ceph does.
             var rule = HasGivenUp(term, module) ? "a failed module is not retried" : "no recovery within a minute";
             History.Require(reply == wanted, $"{rule} after [{obstacles.Trim()}]", $"{module} {wanted}: {reply}");
             world.Upgrades.CheckStoredState(module);

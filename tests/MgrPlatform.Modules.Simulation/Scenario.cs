@@ -87,7 +87,7 @@ internal sealed class Scenario(World world)
             }
         }
 
-        if (world.OneIn(4))
+        if (world.OneIn(2))
         {
             await new Recovery(world).CheckUnexplainedHangAsync("sender");
         }

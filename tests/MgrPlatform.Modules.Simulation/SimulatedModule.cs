@@ -102,6 +102,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                 run.StartedAt = world.Time.Now;
                 break;
             case "shutdown":
+                world.History.Require(!Code.Has(Traits.PartOfCeph), "one of Ceph's modules gets 'shutdown'", run);
                 run.ShutdownReason = parameters.GetProperty("reason").GetString();
                 if (run.ShutdownReason == "disable")
                 {
@@ -235,6 +236,12 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
 
     private async Task ConstructAsync()
     {
+        if (Code.Has(Traits.PartOfCeph))
+        {
+            var unfenced = run.Term.Clients.Find(other => other.Code.Name == Code.Name && other.HasStarted);
+            world.History.Require(unfenced is null, "one of Ceph's modules is constructed before its predecessor is blocklisted", run);
+        }
+
         if (Code.Has(Traits.WaitsForStorage | Traits.ThrowsWithoutStorage))
         {
             await run.CallHostAsync("register_client", new { addresses = $"10.0.0.1:0/{run.Id}" });

@@ -5,6 +5,7 @@ from __future__ import annotations
 import enum
 
 from .handlers import Handlers
+from .own_names import is_hook
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -52,8 +53,8 @@ class Declarations:
             "can_run": can_run,
             "can_run_reason": reason,
             "serve": self.serves,
-            "exports_state": self._overrides("export_state"),
-            "imports_state": self._overrides("import_state"),
+            "exports_state": self._overrides("export_state") and is_hook(self._cls, "export_state", arguments=0),
+            "imports_state": self._overrides("import_state") and is_hook(self._cls, "import_state", arguments=1),
             # MgrModule has no default: it would hide a mixin's method of this name, and close an existing one to other modules.
             "migrates_store": callable(getattr(self._cls, "migrate_store", None)),
             "warnings": self.warnings,

@@ -74,5 +74,5 @@ class Helpers:
                      one_shot: bool = False) -> Tuple[int, str, str]:
         """Send a command to one daemon and wait, as `ceph tell` does."""
         result = CommandResult()
-        self.send_command(result, daemon_type, daemon_id, json.dumps(cmd_dict), "", inbuf, one_shot=one_shot)
+        self.send_command(result, daemon_type, daemon_id, json.dumps(cmd_dict), "", inbuf)
         return result.wait()

@@ -5,6 +5,8 @@ from __future__ import annotations
 import os
 import sys
 
+from .import_paths import ceph_directory
+
 _PYTHON_2 = frozenset("""
     BaseHTTPServer CGIHTTPServer ConfigParser Cookie HTMLParser Queue SimpleHTTPServer SimpleXMLRPCServer SocketServer StringIO Tkinter
     UserDict UserList UserString __builtin__ anydbm cPickle cStringIO commands cookielib copy_reg exceptions htmlentitydefs httplib md5
@@ -42,6 +44,8 @@ def explain_missing(package: str, folder: str) -> str:
     if package in _REMOVED:
         return ("'%s' is no longer in the standard library of Python %d.%d; replace it in the code, or use an older interpreter"
                 % (package, *sys.version_info[:2]))
+    if (ceph := ceph_directory()) and os.path.exists(os.path.join(ceph, package + ".py")):
+        return "'%s' is a file in %s, which only a module for ceph-mgr can import; copy the file into the module" % (package, ceph)
     if package in _CEPH_MODULES:
         return ("'%s' is one of Ceph's manager modules, not a Python package; install Ceph's modules on this host, "
                 "or add their directory to the plugin paths" % package)

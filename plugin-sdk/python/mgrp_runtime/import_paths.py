@@ -6,6 +6,7 @@ import importlib.util
 import os
 import re
 import sys
+from importlib.machinery import ModuleSpec, PathFinder
 
 _INSTALLED_CEPH_MODULES = "/usr/share/ceph/mgr"
 _UTILITIES = r"^from mgr_util import (?:\(([^)]*)\)|((?:\\\n|.)*))"
@@ -37,6 +38,31 @@ def ceph_directory() -> str | None:
     """The directory that has Ceph's modules and its mgr_module.py."""
     candidates = [os.environ.get("MGRP_CEPH_MODULES"), _INSTALLED_CEPH_MODULES]
     return next((path for path in candidates if path and os.path.exists(os.path.join(path, "mgr_module.py"))), None)
+
+
+class CephFiles:
+    """A finder for the files in Ceph's directory. It comes last, so that Ceph's `stats` or `progress` hides no file and no library."""
+
+    def __init__(self, directory: str, own_name: str) -> None:
+        self.directory = directory
+        self._own_name = own_name
+        self.modules: list[str] = []
+        """Those of Ceph's modules that it has found."""
+
+    def find_spec(self, name: str, path: object = None, target: object = None) -> ModuleSpec | None:
+        if path is not None or name == self._own_name:
+            return None
+        if os.path.exists(os.path.join(self.directory, name, "module.py")):
+            self.modules.append(name)
+        return PathFinder.find_spec(name, [self.directory])
+
+
+def forget_imports(*folders: str) -> None:
+    """Unload the files of these folders, so that they can be imported again."""
+    prefixes = tuple(folder + os.sep for folder in folders)
+    for name, module in list(sys.modules.items()):
+        if str(getattr(module, "__dict__", {}).get("__file__")).startswith(prefixes):
+            del sys.modules[name]
 
 
 def find_ceph_imports(folder: str, directory: str) -> tuple[list[str], list[str]]:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import importlib.machinery
 import importlib.util
+import logging
 import os
 import sys
 
 from .databases import MARK
 from .errors import HostError, ProtocolFailure, describe, extension_hint
-from .import_paths import ceph_directory, find_ceph_imports, keep_forking, read_pth_files
+from .import_paths import CephFiles, ceph_directory, find_ceph_imports, forget_imports, keep_forking, read_pth_files
 from .own_files import OwnFiles
 
 TYPE_CHECKING = False
@@ -63,6 +64,8 @@ class Plugin:
         self.name = name
         self.path = os.path.abspath(path)
         self._ceph_imports: "List[str]" = []  # Those that have selected Ceph's mgr_module.
+        self._copied_from: "Optional[str]" = None  # Ceph's directory, if that has the original of this module.
+        self._ceph_files: "Optional[CephFiles]" = None
         self._is_imported = False
         init = os.path.join(self.path, "__init__.py")
         self.is_package = os.path.exists(init) and entry in (None, "__init__.py", "module.py")
@@ -78,6 +81,7 @@ class Plugin:
         """A package's parent folder comes first, as in ceph-mgr. The SDK and the plugin's own folder come after the libraries."""
         front = [os.path.dirname(self.path)] if self.is_package else []
         back = [sdk, os.path.join(sdk, "standins"), self.path]
+        self._sdk = sdk
         self.own_files = OwnFiles(self.path, self.name)
         self.own_files.install(front)
 
@@ -95,8 +99,16 @@ class Plugin:
             self._ceph_imports, utilities = find_ceph_imports(self.path, ceph)
             if not self._ceph_imports and for_ceph_mgr:
                 self._ceph_imports = utilities
-            if self._ceph_imports:  # they need Ceph's own mgr_module
+            if for_ceph_mgr:
+                finders: "List[Any]" = sys.meta_path
+                self._ceph_files = CephFiles(ceph, self.name)
+                finders.append(self._ceph_files)
+                if self.is_package and not self._has_own_base() and os.path.exists(os.path.join(ceph, self.name, "module.py")):
+                    self._copied_from = ceph
+                    front.append(ceph)
+            if self._ceph_imports and not self._copied_from:  # they need Ceph's own mgr_module
                 back.insert(0, ceph)
+            if self._ceph_imports or self._copied_from:
                 arrange()
                 sys.modules.pop("mgr_module", None)
         keep_forking()
@@ -111,12 +123,27 @@ class Plugin:
 
     def load(self) -> "Tuple[ModuleType, Optional[ModuleType]]":
         """Import the plugin: its package, and the submodule that has its code."""
-        if self._ceph_imports or (self.is_package and os.path.exists(os.path.join(os.path.dirname(self.path), "mgr_module.py"))):
+        if self._copied_from and (loaded := self._load_copy(self._copied_from)):
+            return loaded
+        try:
+            return self._load_files()
+        except Exception:
+            if self._ceph_files is None or not self._ceph_files.modules or self._ceph_imports or self._has_own_base():
+                raise
+        # A file below the top level has imported one of Ceph's modules, which needs Ceph's mgr_module.
+        self._ceph_imports = ["import " + name for name in self._ceph_files.modules]
+        forget_imports(self._ceph_files.directory, self.path)
+        for name in self.own_files.package, "mgr_module", "mgr_util", "object_format":
+            sys.modules.pop(name, None)
+        sys.path.insert(sys.path.index(self._sdk), self._ceph_files.directory)
+        return self._load_files()
+
+    def _load_files(self) -> "Tuple[ModuleType, Optional[ModuleType]]":
+        if self._ceph_imports or self._has_own_base():
             from .ceph_names import add_shared_registry
             add_shared_registry(importlib.import_module("mgr_module"))
         if self.is_package:
-            package = self._import(self.name, os.path.join(self.path, "__init__.py"), package=True)
-            return package, sys.modules.get(self.name + ".module")
+            return self._import_package()
         assert self._main is not None
         name = self.name
         if name in sys.modules or importlib.util.find_spec(name) is not None:
@@ -130,6 +157,38 @@ class Plugin:
         main = self._import("%s.%s" % (name, stem), os.path.join(self.path, self._main), package=False)
         setattr(package, stem, main)
         return main, main
+
+    def _has_own_base(self) -> bool:
+        return self.is_package and os.path.exists(os.path.join(os.path.dirname(self.path), "mgr_module.py"))
+
+    def _import_package(self) -> "Tuple[ModuleType, Optional[ModuleType]]":
+        package = self._import(self.name, os.path.join(self.path, "__init__.py"), package=True)
+        return package, sys.modules.get(self.name + ".module")
+
+    def _load_copy(self, ceph: str) -> "Optional[Tuple[ModuleType, Optional[ModuleType]]]":
+        """Import a copy of one of Ceph's modules as the original is imported. Returns None if it is from another release."""
+        from .ceph_libraries import prefer_standard_distutils
+        from .ceph_names import add_release_methods, add_shared_registry
+        prefer_standard_distutils()
+        if self._ceph_imports:  # It gets Ceph's mgr_module whatever its release.
+            add_release_methods(importlib.import_module("mgr_module"))
+            return None
+        try:
+            base = importlib.import_module("mgr_module")
+            loaded = self._import_package()
+            needs_registry = hasattr(base, "CLICommandBase") and not hasattr(base, "CLICommand")
+            if needs_registry and not hasattr(self.find_class(loaded, None), "CLICommand"):
+                raise TypeError("its class has no command registry")
+        except Exception as e:
+            if isinstance(e, (NameError, SyntaxError)) and self._where(e):
+                raise  # It is a mistake in the copy, which another error of the second attempt could hide.
+            logging.getLogger(self.name).info("using the SDK's mgr_module, because the module does not load with Ceph's: %s", e)
+            forget_imports(ceph, self.path)
+            sys.path.remove(ceph)
+            return None
+        add_shared_registry(base)
+        add_release_methods(base)
+        return loaded
 
     @staticmethod
     def _import(name: str, file: str, package: bool) -> "ModuleType":

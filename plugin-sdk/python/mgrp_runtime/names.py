@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-import errno
-import functools
 from enum import Enum, IntEnum
-from typing import Any, Callable, TypeVar, cast
-
-from .commands import HandleCommandResult
+from typing import Any, Callable, TypeVar
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 
@@ -59,11 +55,6 @@ class MgrDBNotAllowed(MgrDBNotReady):
     """The same where the cluster is told not to keep one."""
 
 
-def MgrModuleRecoverDB(func: _F) -> _F:
-    """Ceph opens a broken database anew and calls again. Here there is none to open."""
-    return func
-
-
 class API:
     """Marks the methods that Ceph's `cli_api` module turns into commands, and their permissions. `expose.get` reads the mark."""
 
@@ -86,13 +77,3 @@ class API:
 
 
 setattr(API.expose, "get", lambda func: getattr(func, "__ATTR_EXPOSE__", False))
-
-
-def CLIRequiresDB(func: _F) -> _F:
-    """A decorator that fails a command with EAGAIN, as ceph-mgr does before its database is open."""
-    @functools.wraps(func)
-    def check(self: Any, *args: Any, **kwargs: Any) -> Any:
-        if not self.db_ready():
-            return HandleCommandResult(-errno.EAGAIN, "", "mgr db not yet available")
-        return func(self, *args, **kwargs)
-    return cast(_F, check)

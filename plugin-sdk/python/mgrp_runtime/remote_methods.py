@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 
+from .ceph_members import CephMember
 from .errors import ProtocolFailure
 
 TYPE_CHECKING = False
@@ -35,6 +36,6 @@ def _is_sdk(cls: type) -> bool:
 
 
 def _is_public(name: str, classes: list[type]) -> bool:
-    overrides_sdk = any(_is_sdk(cls) for cls in classes)
+    overrides_sdk = any(_is_sdk(cls) and not isinstance(vars(cls)[name], CephMember) for cls in classes)
     is_admin_command = getattr(vars(classes[0])[name], "_mgrp_admin_command", False)
     return not (name.startswith("_") or overrides_sdk or is_admin_command)

@@ -231,7 +231,9 @@ class Module(MgrModule):
         return 0, "", ""
 ''')
         self.assertEqual(self.commands(loaded), ["q name=table,type=CephString"])
-        self.assertEqual(loaded.command("q", table="t")[0], -11)
+        code, _, message = loaded.command("q", table="t")
+        self.assertEqual(code, -95)
+        self.assertIn("has no SQLite database", message)
 
 
 class OptionsAndStore(ModuleTest):

@@ -38,7 +38,8 @@ internal sealed class StartOptions
     /// <summary>Ceph's modules call these two without handling their absence, because they are always on.</summary>
     private static IEnumerable<string> FindCalledModules(Plugin plugin) =>
         from name in (string[])["progress", "crash"]
-        let folder = Path.GetFullPath(Path.Combine(plugin.Folder, "..", name))
+        let sibling = Path.GetFullPath(Path.Combine(plugin.Folder, "..", name))
+        let folder = plugin is { HasCephLifeCycle: true, IsPartOfCeph: false } ? Path.Combine(CephModules.DefaultFolder, name) : sibling
         where plugin.IsCephPlugin && name != plugin.Name && Directory.Exists(folder) && CephModules.Contains(folder)
         select folder;
 }

@@ -32,11 +32,14 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
     /// <summary>It also runs on a standby manager.</summary>
     public bool ServesStandby { get; init; }
 
-    /// <summary>
-    /// One of Ceph's own modules. These are written for ceph-mgr, which constructs a module only after its predecessor was blocklisted,
-    /// never calls <c>shutdown</c> of an active module, and never watches files.
-    /// </summary>
+    /// <summary>One of Ceph's own modules, in Ceph's directory. Its files are not watched, because Ceph's packages own them.</summary>
     public bool IsPartOfCeph { get; init; }
+
+    /// <summary>
+    /// One of Ceph's own modules, or a copy of one in any directory or package. These rely on ceph-mgr, which constructs a module only
+    /// after its predecessor was blocklisted, and never calls <c>shutdown</c> of an active module. The name grants no rights.
+    /// </summary>
+    public bool HasCephLifeCycle => IsCephPlugin && CephModules.HasName(Name);
 
     public bool IsInHost => Manifest?.IsInHost ?? false;
 

@@ -18,7 +18,10 @@ internal sealed class PackageReviewer(
     {
         var plugin = cache.PluginOf(module, sha256);
         var manifest = plugin.Manifest ?? throw new CommandException(Errno.Invalid, $"cannot read the package: {plugin.Problem}");
-        var before = FindAccess(module, replaced);
+
+        // Ceph's modules may do anything, so a comparison with one of them would hide all that the package requests.
+        var replacesCephs = replaced is null && modules.Find(module)?.Plugin is { HasCephLifeCycle: true };
+        var before = replacesCephs ? null : FindAccess(module, replaced);
         var after = ModuleAccess.Of(manifest);
         if (OperatorSandbox.IsImposed(module, env.Backend.Options))
         {
@@ -38,6 +41,12 @@ internal sealed class PackageReviewer(
             grantReason = difference.From is null
                 ? "requests access, and the installed version cannot be read to compare it"
                 : "requests more access";
+        }
+
+        // Those of cephadm include an SSH key for every host.
+        if (replacesCephs && isNewCode && !trust.IsBundled(sha256))
+        {
+            grantReason ??= $"would replace Ceph's module {module}, and get its options and stored keys";
         }
 
         using var package = PackageReader.Open(cache.ArchiveOf(sha256));

@@ -167,7 +167,7 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
     private async Task ShutDownAsync(ModuleRun run, ModuleEffect.EnterPhase order)
     {
         // ceph-mgr never calls 'shutdown' of an active module, and that of 'volumes' cancels all clones.
-        if (run.Plugin.IsPartOfCeph || (order.Previous == RunPhase.Drained && !await PrepareDismissedAsync(run, order.Reason)))
+        if (run.Plugin.HasCephLifeCycle || (order.Previous == RunPhase.Drained && !await PrepareDismissedAsync(run, order.Reason)))
         {
             return;
         }

@@ -77,7 +77,7 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
     private async Task WaitForExitedRunsAsync(CancellationToken cancellationToken)
     {
         await agent.Writes.WhenDone.WaitAsync(cancellationToken);
-        if (agent.Plugin is { IsPartOfCeph: true })
+        if (agent.Plugin is { HasCephLifeCycle: true })
         {
             await shared.Clients.WhenFenced(agent.Name).WaitAsync(cancellationToken); // Its constructor uses librados.
         }
@@ -170,7 +170,7 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
     private async Task<ModuleInput> ConstructAsync(IRunner runner, RunnerStart start, CancellationToken cancellationToken)
     {
         // The constructors of Ceph's modules act through librados, which the host cannot hold back.
-        var isImportOnly = HasPredecessor && start.Plugin.IsPartOfCeph;
+        var isImportOnly = HasPredecessor && start.Plugin.HasCephLifeCycle;
         var purpose = Calls!.IsStandbyRun ? RunPurpose.Standby : isImportOnly ? RunPurpose.Describe : RunPurpose.Active;
         if (HasPredecessor)
         {

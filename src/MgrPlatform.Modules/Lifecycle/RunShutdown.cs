@@ -23,7 +23,7 @@ internal sealed class RunShutdown(ModuleAgent agent, HostEnvironment env)
     {
         // A command at a breakpoint must not delay Ctrl-C. After a failover, those of Ceph's modules hang on their blocklisted clients.
         var isPaused = run is { IsDebugged: true, IsAttached: false } && reason != ShutdownReason.Reload;
-        var isCutOff = run.Plugin.IsPartOfCeph && reason == ShutdownReason.Failover;
+        var isCutOff = run.Plugin.HasCephLifeCycle && reason == ShutdownReason.Failover;
         var isOnlyHung = run is { IsHungCallAbandoned: true, InFlight: 1 };
         var timeout = isPaused || isCutOff || isOnlyHung ? ExitTimeout : env.Options.DrainTimeout;
         var started = env.Time.GetTimestamp();

@@ -33,6 +33,11 @@ internal static class RuntimePaths
     public static IEnumerable<string> CodeOf(Plugin plugin, LaunchPlan plan, ModuleHostOptions options)
     {
         List<string> paths = [FolderOf(plugin), options.SdkDirectory];
+        if (plugin.IsCephPlugin && CephModules.FindFolder(options.PluginPaths) is { } ceph)
+        {
+            paths.Add(ceph);
+        }
+
         if (plugin.Language == PluginLanguage.DotNet)
         {
             paths.Add(Path.GetDirectoryName(plan.Entry)!);

@@ -26,7 +26,7 @@ internal sealed class Script(World world)
     public static IEnumerable<(string Name, Func<Script, Task> Run)> All =>
     [
         .. RollbackScripts.All, .. DataScripts.All, .. RaceScripts.All, .. HostScripts.All, .. DecisionScripts.All,
-        .. ReplacementScripts.All, .. LockScripts.All, .. AlarmScripts.All, .. PurgeScripts.All,
+        .. ReplacementScripts.All, .. LockScripts.All, .. AlarmScripts.All, .. PurgeScripts.All, .. CephModuleScripts.All,
     ];
 
     public World World => world;

@@ -54,6 +54,28 @@ public sealed class ReviewTests
     }
 
     [Theory]
+    [InlineData(Wide, "would replace Ceph's module cephadm", "+ commands: osd set")]
+    [InlineData(""" "compatibility": "ceph-mgr" """, "would run without a sandbox", "+ no sandbox")]
+    public async Task The_name_of_one_of_Cephs_modules_neither_grants_nor_hides_access(string fields, string reason, string access)
+    {
+        const string Code = "from mgr_module import MgrModule\nclass Module(MgrModule): pass\n";
+        await using var host = await PackageHost.StartAsync(
+            prepare: static plugins => TestModuleHost.WriteFile(plugins, "cephadm", "module.py", Code));
+        host.Grants = false;
+        var sources = Path.Combine(host.Test.Folder, "copy");
+        TestModuleHost.WriteFile(sources, "cephadm", "module.py", Code);
+        TestModuleHost.WriteFile(
+            sources, "cephadm", "plugin.json", $$"""{"name": "cephadm", "version": "1.0.0", "language": "python", {{fields}} }""");
+        var folder = Path.Combine(sources, "cephadm");
+        var files = Directory.GetFiles(folder).ToDictionary(static file => Path.GetFileName(file));
+        var package = await File.ReadAllBytesAsync(PackageWriter.Write(PluginCatalog.Read(folder), files, sources), Token);
+
+        await host.RefusesAsync("module install", package, reason);
+        await host.RefusesAsync("module install", package, access);
+        Assert.Contains(access, await host.AskAsync("module install --grant", package), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(Unconfined)]
     [InlineData(""" "isolation": "shared" """)]
     [InlineData(""" "compatibility": "ceph-mgr" """)]

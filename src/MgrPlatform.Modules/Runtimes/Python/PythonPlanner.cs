@@ -71,9 +71,7 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
     private ImmutableDictionary<string, string> Variables()
     {
         var variables = ImmutableDictionary<string, string>.Empty.Add("PYTHONUNBUFFERED", "1").Add("PYTHONDONTWRITEBYTECODE", "1");
-        return options.PluginPaths.FirstOrDefault(static path => File.Exists(Path.Combine(path, "mgr_module.py"))) is { } ceph
-            ? variables.Add(CephModulesVariable, Path.TrimEndingDirectorySeparator(Path.GetFullPath(ceph)))
-            : variables;
+        return CephModules.FindFolder(options.PluginPaths) is { } ceph ? variables.Add(CephModulesVariable, ceph) : variables;
     }
 
     private string Program(Plugin plugin) => plugin.Manifest?.Interpreter ?? PythonSearch.Choose(options.Python);
