@@ -10,7 +10,7 @@ FAULT_SECONDS = 180
 
 # The full-tier classes that the gate adds to the CI tier, by project.
 CLASSES = {
-    'Interop': ['Packaging', 'Monitors/MigrationTests'],
+    'Interop': ['Packaging', 'Monitors/MigrationTests', 'Manager/PackagedCephModulesTests'],
     'Simulation': ['ProgressTests', 'SeedTests'],
 }
 
@@ -27,14 +27,23 @@ def rows(context: Context) -> list[Row]:
         *upgrades(context, unpack),
         *faults(context, unpack),
         large_cluster('large-cluster', unpack, release=20, osds=700, pgs=16384, callers=320, minutes=40),
+        *(packaged_modules(unpack, release) for release in (16, 20)),
     ]
 
 
 def large_cluster(name: str, unpack: Step, *, release: int, osds: int, pgs: int, callers: int, minutes: int) -> Step:
     """It runs alone, because it reports CPU time and memory, and keeps both CPUs busy."""
     command = ['tests/thrasher/large-cluster', *f'--release {release} --osds {osds} --pgs {pgs} --callers {callers}'.split()]
-    needs = ['ceph16', 'ceph20', 'dashboard20'] if release == 20 else ['ceph16']
-    return Step(name, command, minutes, needs, [unpack], uses=Uses.MACHINE)
+    return Step(name, command, minutes, needs_of_modules(release), [unpack], uses=Uses.MACHINE)
+
+
+def packaged_modules(unpack: Step, release: int) -> Step:
+    command = ['tests/thrasher/packaged-modules', '--release', str(release)]
+    return Step(f'packaged-modules/{release}', command, 20, needs_of_modules(release), [unpack])
+
+
+def needs_of_modules(release: int) -> list[str]:
+    return ['ceph16', 'ceph20', 'dashboard20'] if release == 20 else ['ceph16']
 
 
 def ci_tier(context: Context, unpack: Step) -> Step:

@@ -21,7 +21,12 @@ _NUMBER = r"([-\d.e]+)"
 
 
 def accepted(real_osd: int) -> list[Accepted]:
-    return [*_BY_DESIGN, *_TIMES_AND_IDS, *_real_daemons(real_osd), *_SUMS]
+    return [*_BY_DESIGN, *between_runs(real_osd)]
+
+
+def between_runs(real_osd: int) -> list[Accepted]:
+    """What also differs between two runs of the same manager."""
+    return [*_TIMES_AND_IDS, *_real_daemons(real_osd), *_SUMS]
 
 
 _BY_DESIGN = [

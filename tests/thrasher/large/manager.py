@@ -4,7 +4,7 @@ import json
 import shutil
 import socket
 from pathlib import Path
-from typing import Any, NamedTuple, Optional
+from typing import Any, NamedTuple, Optional, Sequence
 
 from .. import release
 from ..admin import Admin, Refused
@@ -44,8 +44,10 @@ class Ports(NamedTuple):
 class Manager:
     """A context manager for the active manager and its standby. Without `mgrp`, it runs ceph-mgr."""
 
-    def __init__(self, site: Site, mgrp: Optional[Path]) -> None:
+    def __init__(self, site: Site, mgrp: Optional[Path], others: Sequence[str] = ()) -> None:
+        """`others` are modules that it has, but does not enable."""
         self.site = site
+        self._modules = sorted({*MODULES, *_IMPORTED, *others})
         self.is_mgrp = mgrp is not None
         self._active = _FIRST
         self._usages: dict[str, Usage] = {}
@@ -58,7 +60,7 @@ class Manager:
             self._program = release.with_dotnet(site.folder / "dotnet", str(site.folder / "ceph-mgr"))
 
     def __enter__(self) -> "Manager":
-        self.site.copy_modules(MODULES + _IMPORTED)
+        self.site.copy_modules(self._modules)
         self.receiver = Receiver()
         self._configure()
         self._start(_FIRST)

@@ -72,11 +72,14 @@ class Restful:
         self._session = session
         self._headers = {"Content-Type": "application/json"}
 
+    def read_pages(self) -> None:
+        self._session.step("restful starts", self._start)
+        for page in _PAGES:
+            self._session.step(f"restful GET {page}", partial(self._get, page))
+
     def run_steps(self) -> None:
         step = self._session.step
-        step("restful starts", self._start)
-        for page in _PAGES:
-            step(f"restful GET {page}", partial(self._get, page))
+        self.read_pages()
         step("restful runs many commands in one request", self._run_many)
         step("restful runs pg dump", self._dump_pgs)
         step("restful runs a command with a large reply", self._dump_crashes)

@@ -14,7 +14,7 @@ from typing import Optional
 from ..lifecycle.clusters import DevCluster
 from ..waiting import Failure, in_background, wait_until_resolved
 
-_INSTALLED = Path("/usr/share/ceph/mgr")
+INSTALLED = Path("/usr/share/ceph/mgr")
 # other-release.sh unpacks it there, so that the ceph-mgr of other tests does not import it.
 _DASHBOARD = Path("/usr/share/ceph/mgr-rook/dashboard")
 # An OSD reports every 5 s, and a manager sends its summary every 2 s.
@@ -60,12 +60,12 @@ class Site(DevCluster):
 
     def copy_modules(self, names: list[str]) -> None:
         for name in names:
-            source = _DASHBOARD if name == "dashboard" else _INSTALLED / name
+            source = _DASHBOARD if name == "dashboard" else INSTALLED / name
             if not source.exists():
                 raise Failure(f"{source} does not exist; the dashboard needs 'tests/assets/ceph/other-release.sh rook ROOT'")
             shutil.copytree(source, self.folder / "modules" / name)
         # mgrp follows the link of mgr_module.py to find the modules' release.
-        for file in _INSTALLED.glob("*.py"):
+        for file in INSTALLED.glob("*.py"):
             (self.folder / "modules" / file.name).symlink_to(file)
 
     def stop_simulated(self, name: str) -> None:

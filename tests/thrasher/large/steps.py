@@ -41,14 +41,13 @@ def run_all(session: Session) -> None:
     if "restful" in MODULES:
         servers.Restful(session).run_steps()
 
-    image_id = bounded("creating the images", partial(_create_images, session))
-    values = {"image_id": image_id, "spare_osd": str(session.site.size.osds + 1)}
+    values = prepare_cases(session)
     for case in cases.read_cases(release.current()):
         if dashboard and case.command == cases.HOST_FAILURE:
             faults.HostFailure(session, dashboard).run_steps()
         else:
-            step(case.name, partial(_run_case, session, case, values))
-    step("telemetry has sent its report", partial(_check_telemetry, session))
+            step(case.name, partial(run_case, session, case, values))
+    step("telemetry has sent its report", partial(check_telemetry, session))
 
     # After the upmaps, the monitor would check each of them again for each weight.
     step("apply a crush-compat plan", partial(balancer.apply_weights, session))
@@ -56,18 +55,24 @@ def run_all(session: Session) -> None:
     if dashboard:
         step("the balancer runs automatically", partial(balancer.run_automatically, session))
     step("apply an upmap plan", partial(balancer.apply_upmaps, session))
-    step("no module has failed", partial(_check_modules, session))
+    step("no module has failed", partial(check_modules, session))
     step("every command has a case or a reason", partial(_check_coverage, session))
     peaks = sorted(session.manager.module_peaks().items(), key=lambda item: -item[1])[:_LISTED_MODULES]
     if peaks:
         log(f"  largest modules at their peak: {', '.join(f'{module} {mib:.0f} MiB' for module, mib in peaks)}")
     if dashboard:
         faults.run_failover_steps(session, dashboard)
-        step("after the failover: no module has failed", partial(_check_modules, session))
+        step("after the failover: no module has failed", partial(check_modules, session))
     step("no command was reported as hung", partial(_check_hung_commands, session))
 
 
-def _run_case(session: Session, case: cases.Case, values: dict[str, str]) -> Reply:
+def prepare_cases(session: Session) -> dict[str, str]:
+    """Returns the values for the placeholders in commands.txt."""
+    image_id = bounded("creating the images", partial(_create_images, session))
+    return {"image_id": image_id, "spare_osd": str(session.site.size.osds + 1)}
+
+
+def run_case(session: Session, case: cases.Case, values: dict[str, str]) -> Reply:
     request = session.request(case.command.format(**values), inputs.named(case.input))
     reply = Reply()
 
@@ -106,7 +111,7 @@ def _create_images(session: Session) -> str:
     return identifier
 
 
-def _check_telemetry(session: Session) -> Reply:
+def check_telemetry(session: Session) -> Reply:
     report = session.manager.receiver.reports.get("/report")
     if not report:
         raise Wrong("the mock has received no report")
@@ -115,7 +120,7 @@ def _check_telemetry(session: Session) -> Reply:
     return Reply.of(report)
 
 
-def _check_modules(session: Session) -> None:
+def check_modules(session: Session) -> None:
     checks = session.query("health detail")["checks"]
     problems = [str(check["detail"]) for name, check in checks.items() if name in ("MGR_MODULE_ERROR", "MGR_MODULE_DEPENDENCY")]
     problems += [f"{module['name']} is {module['state']} after {module['restarts']} restarts"

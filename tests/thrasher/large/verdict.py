@@ -26,7 +26,8 @@ def find_differences(mgrp: Results, control: Results, accepted: Sequence[Accepte
             yield f"{run.manager} has not run these steps: {', '.join(skipped)}"
     for step in mgrp.completed:
         if step in control.completed and (difference := compare(step, mgrp.reply(step), control.reply(step), accepted)):
-            yield "\n".join([f"{step}: the replies differ", *_show("mgrp", difference.mgrp), *_show("ceph-mgr", difference.control)])
+            shown = [*_show(mgrp.manager, difference.mgrp), *_show(control.manager, difference.control)]
+            yield "\n".join([f"{step}: the replies differ", *shown])
 
 
 def _show(manager: str, lines: list[str]) -> Iterator[str]:
