@@ -83,9 +83,10 @@ internal static class CheckCommand
         }
     }
 
-    /// <param name="package">Null for a directory, which may have files for other platforms that would not be packed.</param>
+    /// <param name="package">Null for a directory, whose files for other platforms may not be packed.</param>
     private static async Task<CheckOutcome> RunAsync(
-        Plugin plugin, PackageContents? package, DevOptions options, StartState given, TextWriter output, CancellationToken cancellationToken)
+        Plugin plugin, PackageContents? package, DevOptions options, StartState given, TextWriter output,
+        CancellationToken cancellationToken)
     {
         var result = LoadResult.Inspect(plugin);
         var problems = result.Problem is null ? [] : FindProblems(plugin, result.Problem);

@@ -66,7 +66,7 @@ public static partial class ForeignExtensions
     private static bool FitsPlatform(string tag) => tag.StartsWith(Processor, StringComparison.Ordinal)
         && tag.Contains(IsMusl ? "-linux-musl" : "-linux-gnu", StringComparison.Ordinal);
 
-    /// <summary>On macOS, an extension for the stable ABI has the same name as on Linux. Its magic number shows that it is Mach-O.</summary>
+    /// <summary>An abi3 extension for macOS has the same name as for Linux, so only its magic number shows it.</summary>
     private static bool IsForOtherSystem(string path)
     {
         if (path.EndsWith(".pyd", StringComparison.Ordinal))
