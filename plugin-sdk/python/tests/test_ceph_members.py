@@ -11,7 +11,7 @@ from pathlib import Path
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
 from fake_host import SDK, CallFailed, Plugins, RunnerProcess  # noqa: E402
-from test_ceph_modules import CEPH, PYTHON, RELEASES, installed  # noqa: E402
+from test_ceph_modules import PYTHON, RELEASES, installed  # noqa: E402
 
 PACIFIC, REEF, TENTACLE = RELEASES
 ASSETS = Path(SDK, "../../tests/assets/modules")
@@ -122,11 +122,10 @@ class Members(Case):
         import mgr_module
         from mgrp_runtime.ceph_members import CephMember
         from mgrp_runtime.own_names import ADDED
-        if not os.path.exists(TENTACLE):
-            self.skipTest("Ceph 20.2 is not installed")
         ours = {name: getattr(mgr_module.MgrModule, name) for name in dir(mgr_module.MgrModule) if not name.startswith(("__", "_ceph_"))}
         theirs = [members_of(release, "MgrModule") for release in filter(os.path.exists, RELEASES)]
-        self.assertEqual(set(), {name for name in ours if not isinstance(ours[name], CephMember)}.difference(ADDED, *theirs))
+        if os.path.exists(TENTACLE):
+            self.assertEqual(set(), {name for name in ours if not isinstance(ours[name], CephMember)}.difference(ADDED, *theirs))
         self.assertEqual(set(), {name for name in ours if isinstance(ours[name], property)} - set.intersection(*theirs))
 
     def test_a_module_keeps_its_own_attributes_and_those_of_its_mixins(self):

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Declarations;
 
@@ -81,7 +82,10 @@ public sealed record LoadResult(string? Problem)
     private static LoadResult Combine(Plugin plugin, ModuleDeclarations declarations, string? problem, ModuleCommandTable commands)
     {
         var inspected = Inspect(plugin);
-        var refusals = commands.FindRefusals(plugin.Name, declarations.Commands);
+
+        // Ceph's dashboard and influx declare some commands twice, which must not keep a copy of them from being packed.
+        var refusals = commands.FindRefusals(
+            plugin.Name, plugin.HasCephLifeCycle ? [.. declarations.Commands.DistinctBy(PrefixOf)] : declarations.Commands);
 
         // ceph-mgr tolerates inconsistent options, and Ceph's own modules have some.
         var errors = plugin.IsCephPlugin ? declarations.Misspellings : declarations.Warnings;
@@ -93,6 +97,9 @@ public sealed record LoadResult(string? Problem)
             Declarations = declarations,
         };
     }
+
+    private static string PrefixOf(CommandDeclaration command) =>
+        CommandSignature.TryParse(command.Signature, out var signature, out _) ? signature!.Prefix : command.Signature;
 
     private static string? FindProblem(Plugin plugin)
     {

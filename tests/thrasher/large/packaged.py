@@ -41,6 +41,7 @@ _PROBES = {
 }
 _ACCEPTED = [
     *differences.between_runs(real_osd=_SIZE.osds),
+    Accepted("orch ", r'File "\S+/(modules|mgr\.y/packages/\w+)/orchestrator/', "A traceback names the module's directory."),
     Accepted("insights|restful GET /osd|dashboard GET", r"\.(?:down_at|down_stamp|up_from|last_failure_osd_epoch) = (.+)",
              "A simulated OSD boots again at the start if another process has its port."),
     Accepted("insights|dashboard GET", r"\.feature_map\.client\[#\d+\]\.num = (\d+)",
