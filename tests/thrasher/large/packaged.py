@@ -41,6 +41,8 @@ _PROBES = {
 }
 _ACCEPTED = [
     *differences.between_runs(real_osd=_SIZE.osds),
+    Accepted("scrape prometheus", r"^ceph_cluster_osd_blocklist_count (.+)", "It counts the clients that the replaced runs had opened."),
+    Accepted("dashboard GET", r"\.active_clients\[dashboard\]", "The dashboard has just connected. `insights` compares the list later."),
     Accepted("orch ", r'File "\S+/(modules|mgr\.y/packages/\w+)/orchestrator/', "A traceback names the module's directory."),
     Accepted("insights|restful GET /osd|dashboard GET", r"\.(?:down_at|down_stamp|up_from|last_failure_osd_epoch) = (.+)",
              "A simulated OSD boots again at the start if another process has its port."),
