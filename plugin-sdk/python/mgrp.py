@@ -28,11 +28,12 @@ from mgrp_runtime.records import (FixReview, PlacementBucket, PlacementOsd, Prev
                                   PreviewSpace, PreviewState, PreviewStep, PreviewUsage, ProposedFix, RuleLevel, RuleNeeds, RuleShortage)
 from mgrp_runtime.routes import Request, Response, call_route, route
 from mgrp_runtime.schedules import ScheduleRun, cron, every, now
+from mgrp_runtime.shapes import Field
 from mgrp_runtime.tables import Column, Table, Tables
 from mgrp_runtime.transactions import Transaction, transaction
 
 __all__ = [
-    "Argument", "Column", "Counter", "Gauge", "Histogram", "Request", "Response", "ScheduleRun", "Table", "Tables",
+    "Argument", "Column", "Counter", "Field", "Gauge", "Histogram", "Request", "Response", "ScheduleRun", "Table", "Tables",
     "Df", "FsMap", "Health", "OsdMap", "OsdStats", "PgSummary",
     "PlacementBucket", "PlacementLimit", "PlacementModel", "PlacementOsd", "PlacementPg", "PlacementPool", "ShardMove", "WhatIfResult",
     "Finding", "Findings", "FindingsSection",

@@ -266,8 +266,8 @@ public sealed partial class RestModule : ServerModule
         {
             var commands = await catalog.ListAsync(context.RequestAborted);
             var features = await ModuleFeatures.ReadAsync(cluster, context.RequestAborted);
-            await Responses.WriteAsync(
-                context, OpenApiDocument.Of(routes, commands, features.Routes, $"Ceph cluster {Host.Identity.Fsid}"));
+            var modules = await ModuleApi.ReadAllAsync(cluster, features, context.RequestAborted);
+            await Responses.WriteAsync(context, OpenApiDocument.Of(routes, commands, modules, $"Ceph cluster {Host.Identity.Fsid}"));
         }));
         return routes;
     }

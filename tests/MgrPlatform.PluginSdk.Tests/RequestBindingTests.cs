@@ -39,7 +39,7 @@ public sealed class RequestBindingTests
     [InlineData("/plan", """{"poolName": "a", "delay": "00:01:00"}""", 400, "must be a number of seconds. Path: $.delay")]
     [InlineData("/plan", """{"poolName": "a", "tier": "warm"}""", 400, "must be one of hot|very_cold")]
     [InlineData("/plan", """{"poolName": "a", "PoolName": "b"}""", 400, "Duplicate property 'pool_name'")]
-    [InlineData("/plan", """{"poolName": "a", "typo": 1}""", 400, "'typo'")]
+    [InlineData("/plan", """{"poolName": "a", "typo": 1}""", 400, "$.typo is not a known member")]
     [InlineData("/defaults", """{"fillRatio": 2}""", 200, "2")]
     [InlineData("/copied", """[{"maxBytes": 5, "approved": true}]""", 200, "5 False")]
     [InlineData("/wrapped", """{"max_bytes": 5, "approved": true}""", 200, "5 False")]
@@ -59,18 +59,20 @@ public sealed class RequestBindingTests
     {
         await using var host = await FakeModuleHost.StartAsync<Bound>();
 
-        var route = host.Declarations["routes"]!.AsArray().Single(static route => (string?)route!["path"] == "/plan")!;
+        var schemas = (await host.CallAsync("describe_routes", [], TestContext.Current.CancellationToken))["schemas"]!;
 
         var expected = JsonNode.Parse("""
             {"type": "object", "properties": {
               "pool_name": {"type": "string"},
-              "change": {"type": ["object", "null"], "properties": {"max_bytes": {"type": "integer"}}},
+              "change": {"anyOf": [{"$ref": "#/components/schemas/ChangeInput"}, {"type": "null"}]},
               "delay": {"type": ["number", "null"]},
               "tier": {"type": "string", "enum": ["hot", "very_cold"]},
               "owner": {"type": "string"}},
              "required": ["pool_name"], "additionalProperties": false}
             """)!;
-        Assert.Equal(expected.ToJsonString(), route["body_schema"]!.ToJsonString());
+        Assert.Equal(expected.ToJsonString(), schemas["PlanInput"]!.ToJsonString());
+        Assert.Equal(
+            """{"max_bytes":{"type":"integer","minimum":0,"maximum":100}}""", schemas["ChangeInput"]!["properties"]!.ToJsonString());
         Assert.Empty(host.Declarations["warnings"]!.AsArray());
     }
 

@@ -8,7 +8,7 @@ public sealed class RouteTests
     [InlineData("GET", "/osds/3?tag=a&tag=b%20c&full=true", 200, """{"osd_id":3,"tag":["a","b c"],"full":true}""")]
     [InlineData("GET", "/osds/3/?osd_id=4", 200, """{"osd_id":3,"tag":null,"full":false}""")]
     [InlineData("GET", "/osds/all", 200, """[{"osd":1,"used":2000000000000000},{"osd":2,"used":null}]""")]
-    [InlineData("GET", "/osds/x", 400, """{"error":"osd_id: \"x\" is not a whole number that fits Int32"}""")]
+    [InlineData("GET", "/osds/x", 400, """{"error":"osdId: \"x\" is not a whole number that fits Int32"}""")]
     [InlineData("GET", "/osds/99", 404, """{"error":"there is no osd.99"}""")]
     [InlineData("DELETE", "/osds/3", 204, "")]
     public async Task A_request_is_bound_to_the_parameters_of_its_method(string method, string path, int status, string body)
@@ -25,10 +25,10 @@ public sealed class RouteTests
     [InlineData("\uFEFF{\"text\": \"hi\",\r\n\"keep_days\": 3}", 201, "hi for 3")]
     [InlineData("", 400, "not the expected JSON")]
     [InlineData("null", 400, "it is null")]
-    [InlineData("[]", 400, "Note. Path: $ |")]
-    [InlineData("{}", 400, "missing required properties including: 'text'")]
-    [InlineData("""{"text": null}""", 400, "Path: $.text |")]
-    [InlineData("""{"text": "hi", "keep_days": 1e99}""", 400, "Path: $.keep_days |")]
+    [InlineData("[]", 400, "$ has the wrong type")]
+    [InlineData("{}", 400, "$ lacks 'text'")]
+    [InlineData("""{"text": null}""", 400, "$.text must not be null")]
+    [InlineData("""{"text": "hi", "keep_days": 1e99}""", 400, "$.keep_days has the wrong type")]
     public async Task A_body_that_does_not_fit_its_type_gets_status_400(string body, int status, string text)
     {
         await using var host = await FakeModuleHost.StartAsync<Served>();

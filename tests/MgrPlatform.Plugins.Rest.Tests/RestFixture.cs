@@ -25,7 +25,8 @@ internal sealed class RestFixture : IAsyncDisposable
 
     public HttpClient Client { get; }
 
-    public static async Task<RestFixture> StartAsync(Action<FakeHostSetup>? setup = null, bool withKey = true)
+    /// <param name="describesRoutes">Whether <c>module routes</c> returns the module's entry in <c>module_features</c>.</param>
+    public static async Task<RestFixture> StartAsync(Action<FakeHostSetup>? setup = null, bool withKey = true, bool describesRoutes = true)
     {
         var host = await FakeModuleHost.StartAsync<RestModule>(options =>
         {
@@ -43,6 +44,10 @@ internal sealed class RestFixture : IAsyncDisposable
                 ? CommandReply.Success(SmallCluster.Commands)
                 : CommandReply.Failure(ErrorCode.Invalid, $"unexpected: {command.ToJsonString()}");
             setup?.Invoke(options);
+            var others = options.AnswerCommand;
+            options.AnswerCommand = (target, command) => describesRoutes && (string?)command["prefix"] == "module routes"
+                ? CommandReply.Success(JsonNode.Parse(options.Documents["module_features"])![$"{command["module"]}"]!.ToJsonString())
+                : others(target, command);
         });
         await host.UntilAsync(h => h.PublishedUri is not null);
         var client = new HttpClient(new SocketsHttpHandler

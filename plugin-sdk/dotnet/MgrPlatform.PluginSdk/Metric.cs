@@ -4,8 +4,9 @@ namespace MgrPlatform.PluginSdk;
 
 /// <summary>
 /// A metric that the <c>prometheus</c> module exports as <c>ceph_module_MODULE_NAME</c>. To declare one, keep it in an instance field
-/// or automatic property of the module's class, or return it from <c>DeclareMetrics</c>. Updates are thread-safe and never wait for
-/// the manager. A series exists from its first update until it is removed or the module stops.
+/// or automatic property of the module's class, of an object that it holds or of a singleton service, or return it from
+/// <c>DeclareMetrics</c>. Updates are thread-safe and never wait for the manager.
+/// A series exists from its first update until it is removed or the module stops.
 /// </summary>
 public abstract class Metric
 {

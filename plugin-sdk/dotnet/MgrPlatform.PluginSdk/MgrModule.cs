@@ -114,7 +114,7 @@ public abstract class MgrModule
     /// <returns>The declarations, which are read once, before <see cref="ServeAsync"/>.</returns>
     protected virtual IEnumerable<DeclaredCommand> DeclareCommands() => [];
 
-    /// <summary>Declares metrics that are not in a field of this class, such as those of a helper class.</summary>
+    /// <summary>Declares metrics that are in no field of the module or its services, such as those in a list.</summary>
     /// <returns>The metrics, which are read once, before <see cref="ServeAsync"/>.</returns>
     protected virtual IEnumerable<Metric> DeclareMetrics() => [];
 

@@ -8,7 +8,7 @@ namespace MgrPlatform.PluginSdk;
 /// <para>It returns an object (JSON), a <see cref="ResultTable"/> (a JSON list of rows), a string, a byte array, nothing or null (204),
 /// an <c>IAsyncEnumerable</c> (a JSON list), an <c>IResult</c> of ASP.NET Core, or a <see cref="RouteResponse"/>. It can also return
 /// <see cref="ResultTables"/> or a <see cref="CommandReply"/>.</para>
-/// <para>A <see cref="CommandException"/> becomes <c>{"error": MESSAGE}</c>, so one method can be both a command and a route. Its
+/// <para>A <see cref="CommandException"/> becomes problem details, so one method can be both a command and a route. Its
 /// <see cref="ErrorCode"/> determines the status:</para>
 /// <list type="bullet">
 /// <item>400: <c>Invalid</c></item>

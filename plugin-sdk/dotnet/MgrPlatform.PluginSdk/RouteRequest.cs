@@ -85,7 +85,7 @@ public sealed class RouteRequest
         }
         catch (Exception error) when (error is JsonException or NotSupportedException) // The latter if "$type" is missing.
         {
-            throw new CommandException(ErrorCode.Invalid, $"the request's body is not the expected JSON: {error.Message}");
+            throw new CommandException(ErrorCode.Invalid, $"the request's body is not the expected JSON: {BodyErrors.Explain(error)}");
         }
     }
 }

@@ -14,6 +14,7 @@ const STATUS_BY_ERRNO = {
 
 /** @typedef {{status: number, headers: Record<string, string>, json?: unknown, body?: string, body_base64?: string}} WireResponse */
 /** @typedef {{method: string, path: string, desc: string, perm: string}} RouteDeclaration */
+/** @typedef {{handler: Function, declaration: RouteDeclaration, schema: import('./route-schema.js').RouteSchema}} DeclaredRoute */
 
 /** A route's result with a status or headers of its own. */
 class RouteResponse {
@@ -51,12 +52,38 @@ function defaultPermission(method, ofCommands) {
   return method === 'GET' && ofCommands.every((perm) => perm === 'r') ? 'r' : 'rw';
 }
 
+/** Refuses the requests that do not match the schema. @param {Function} handler @param {any} schema @param {string} key */
+function withSchema(handler, schema, key) {
+  if (schema === undefined) {
+    return handler;
+  }
+  let check;
+  try {
+    check = require('./route-schema.js').compileRequest(schema);
+  } catch (error) {
+    throw new TypeError(`route "${key}": its schema is invalid: ${/** @type {Error} */ (error).message}`, { cause: error });
+  }
+  return (/** @type {any} */ request, /** @type {object} */ mgr) => {
+    const problem = check(request);
+    if (problem !== undefined) {
+      throw new RouteError(400, problem);
+    }
+    return handler(request, mgr);
+  };
+}
+
+/** The result of the host's `describe_routes`. @param {Map<string, DeclaredRoute>} routes */
+function describeRoutes(routes) {
+  const { describeRoute } = require('./route-schema.js');
+  return { routes: Object.fromEntries([...routes].map(([key, route]) => [key, describeRoute(route.declaration.method, route.schema)])) };
+}
+
 /**
  * Checks a module's route table.
  * @param {Record<string, any> | undefined} routes
  * @param {(route: unknown, what: string) => Function} handlerOf
  * @param {(route: unknown) => string[]} commandPermissions Those of the commands that have the route's handler.
- * @returns {Map<string, {handler: Function, declaration: RouteDeclaration}>} The routes by method and path.
+ * @returns {Map<string, DeclaredRoute>} The routes by method and path.
  */
 function declareRoutes(routes, handlerOf, commandPermissions) {
   const declared = new Map();
@@ -74,8 +101,9 @@ function declareRoutes(routes, handlerOf, commandPermissions) {
     if (!['r', 'rw', 'admin'].includes(perm)) {
       throw new TypeError(`route "${key}": perm is "${perm}"; it must be "r", "rw" or "admin"`);
     }
-    const unknown = unknownProperties(route, ['desc', 'perm', 'handler']);
-    declared.set(key, { handler, declaration: { method, path, desc: route.desc ?? '', perm, ...unknown } });
+    const unknown = unknownProperties(route, ['desc', 'perm', 'schema', 'handler']);
+    const declaration = { method, path, desc: route.desc ?? '', perm, ...unknown };
+    declared.set(key, { handler: withSchema(handler, route.schema, key), declaration, schema: route.schema ?? {} });
   }
   return declared;
 }
@@ -170,4 +198,4 @@ async function callRoute(handler, sent, mgr, signal) {
   }
 }
 
-module.exports = { RouteResponse, RouteError, declareRoutes, callRoute };
+module.exports = { RouteResponse, RouteError, declareRoutes, describeRoutes, callRoute };

@@ -12,7 +12,7 @@ const { reportLostCommands } = require('./lost-commands.js');
 const { MetricRegistry } = require('./metrics.js');
 const { Mgr } = require('./mgr.js');
 const { Options, declareOptions } = require('./options.js');
-const { callRoute, declareRoutes } = require('./routes.js');
+const { callRoute, declareRoutes, describeRoutes } = require('./routes.js');
 const { declareSchedules, runOf } = require('./schedules.js');
 const { Store } = require('./store.js');
 
@@ -71,6 +71,7 @@ class Runner {
       case 'route': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#route(params, signal)));
       case 'notify': return this.#afterMetrics(this.#notify(params));
       case 'remote': return this.#cancellable(id, (signal) => this.#remote(params, signal));
+      case 'describe_routes': return describeRoutes(this.#routes);
       case 'ping': return {};
       case 'shutdown': return this.#afterMetrics(this.#shutdown(params));
       default: throw new RpcError(-32601, `this runner has no method "${method}"`);

@@ -32,6 +32,24 @@ export interface RouteRequest<S extends string = string> {
  */
 export type RouteBody = string | Uint8Array | object | number | boolean | null | undefined | void;
 
+/** A JSON Schema. */
+export type JsonSchema = Readonly<Record<string, unknown>>;
+
+/**
+ * Describes a route for the OpenAPI document. A request that does not match gets status 400. The schemas of a request can use `type`,
+ * `enum`, `const`, `pattern`, the bounds of numbers, strings and arrays, `items`, `properties`, `required`, `additionalProperties` and
+ * `anyOf`. `format` and `default` are only documented. Needs mgrp 0.11.0.
+ */
+export interface RouteSchema {
+  /** An object with a property for each parameter of the path. The handler still gets strings. */
+  params?: JsonSchema;
+  /** An object with a property for each parameter of the query. The handler still gets strings. */
+  query?: JsonSchema;
+  body?: JsonSchema;
+  /** The body for each status that the handler returns, or null for none. Responses are not checked. */
+  responses?: Readonly<Record<number, JsonSchema | null>>;
+}
+
 export interface Route<S extends string, M> {
   /** One sentence for the OpenAPI document. */
   desc?: string;
@@ -40,6 +58,7 @@ export interface Route<S extends string, M> {
    * also a command, the default is `admin` for the command's permission `*`, and `rw` for any other except `r`.
    */
   perm?: 'r' | 'rw' | 'admin';
+  schema?: RouteSchema;
   /**
    * A `RouteError` gives its status. A `CommandError` gives the status for its errno value. Any other exception gives
    * status 500, and its stack trace goes to the module's log.
@@ -55,7 +74,7 @@ export class RouteResponse {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Thrown by a route's handler: the client gets the status and `{"error": message}`. */
+/** Thrown by a route's handler: the client gets problem details with the status and the message. */
 export class RouteError extends Error {
   /** @param status from 400 to 599. */
   constructor(status: number, message: string);

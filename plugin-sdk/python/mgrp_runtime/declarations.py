@@ -29,6 +29,8 @@ class Declarations:
                 method(name)
         self.options = self._options()
         self.handlers = Handlers(cls)
+        for handler, handled in self.handlers.all():
+            handler.review(cls, handled, self.warnings, self.notes)
         self.serves = self._overrides("serve")
 
     def can_run(self) -> "Any":

@@ -30,6 +30,9 @@ class Handler:
     def check(self, cls: type, method: str) -> None:
         """Raise an exception if the module's class does not fit this handler."""
 
+    def review(self, cls: type, method: str, warnings: list[str], notes: list[str]) -> None:
+        """Add the mistakes that do not keep the module from loading, and advice."""
+
     def declare(self, cls: type, method: str) -> dict[str, Any]:
         """The declaration for the host, which can depend on the module's class."""
         return self.declaration
@@ -62,6 +65,10 @@ class Handlers:
 
     def declarations(self, kind: str) -> list[dict[str, Any]]:
         return [handler.declare(self._cls, name) for handler, name in self._found.values() if handler.kind == kind]
+
+    def all(self) -> list[tuple[Handler, str]]:
+        """Each handler with the name of its method."""
+        return list(self._found.values())
 
     def has(self, kind: str, key: str) -> bool:
         return (kind, key) in self._found

@@ -6,15 +6,16 @@ import base64
 import errno
 import inspect
 import json as jsonlib
-import re
 import sys
+import types
 from typing import Any, Callable, Mapping, Sequence, TypeVar
 
-from .argtypes import signature_of
 from .findings import Findings
-from .handlers import Handler, description
+from .handlers import Handler, Handlers, description
 from .host import current
 from .replies import deliberate_error, to_reply
+from .route_signature import RouteSignature
+from .shapes import InvalidRequest, Named, plain
 from .tables import Table, Tables, json_default, members_of, needs_rendering
 
 _F = TypeVar("_F", bound=Callable[..., Any])
@@ -24,10 +25,6 @@ _STATUS_BY_ERRNO = {
     errno.EINVAL: 400, errno.EPERM: 403, errno.EACCES: 403, errno.ENOENT: 404, errno.EEXIST: 409, errno.EBUSY: 409,
     errno.EOPNOTSUPP: 501, errno.EAGAIN: 503, errno.ETIMEDOUT: 504,
 }
-
-
-class _InvalidBody(ValueError):
-    """The client's mistake. Unless the handler catches it, the client gets status 400."""
 
 
 class Request:
@@ -55,7 +52,7 @@ class Request:
         try:
             return self.body.decode("utf-8-sig")
         except UnicodeDecodeError:
-            raise _InvalidBody("the request's body is not UTF-8") from None
+            raise InvalidRequest("the request's body is not UTF-8") from None
 
     def json(self) -> Any:
         """The parsed body. Raises a ValueError for invalid JSON, which becomes status 400 if it is not caught."""
@@ -63,7 +60,7 @@ class Request:
         try:
             return jsonlib.loads(text)
         except (ValueError, RecursionError) as error:
-            raise _InvalidBody("the request's body is not valid JSON: %s" % error) from None
+            raise InvalidRequest("the request's body is not valid JSON: %s" % error) from None
 
 
 class Response:
@@ -115,7 +112,7 @@ class Response:
         return Response(_body_of(result), status=result["status"], headers=result.get("headers"), json=result.get("json", _NO_JSON))
 
 
-def route(method: str, path: str, *, perm: str | None = None) -> Callable[[_F], _F]:
+def route(method: str, path: str, *, perm: str | None = None, responses: Mapping[int, Any] | None = None) -> Callable[[_F], _F]:
     """Serve the method under /api/v2/module/NAME/routes: `@route("GET", "/osds/{id}")`.
 
     The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, what a command returns, or any
@@ -123,6 +120,9 @@ def route(method: str, path: str, *, perm: str | None = None) -> Callable[[_F], 
     and its traceback goes to the module's log. `perm` is what the caller's key needs: by default "r" for GET, and "rw" for the other
     methods. Since version 0.10.0, "admin" allows only full keys. If the method is also a command, the default is "admin" for the
     command's permission "*", and "rw" for any other except "r".
+
+    From mgrp 0.11.0, annotated parameters are read from the path, the query and the body. A method that returns a `Response` lists the
+    type of the body for each of its statuses in `responses`, for the OpenAPI document: `{201: Share, 304: None}`.
     """
     verb = str(method).upper()
     if verb not in _METHODS:
@@ -131,12 +131,14 @@ def route(method: str, path: str, *, perm: str | None = None) -> Callable[[_F], 
         raise ValueError("the path of a route must start with a slash: %r" % path)
     if perm not in (None, "r", "rw", "admin"):
         raise ValueError("the perm of a route must be 'r', 'rw' or 'admin', not %r" % perm)
+    if not all(isinstance(status, int) and 200 <= status <= 599 for status in responses or ()):
+        raise ValueError("the keys of a route's responses must be statuses from 200 to 599, not %r" % list(responses or ()))
 
     def decorate(function: _F) -> _F:
         if inspect.iscoroutinefunction(function):
             raise TypeError("the route %s is async; use a plain method" % function.__qualname__)
         declaration = {"method": verb, "path": path, "desc": description(function), "perm": perm}
-        _Route("%s %s" % (verb, path), declaration).mark(function)
+        _Route("%s %s" % (verb, path), declaration, responses).mark(function)
         return function
     return decorate
 
@@ -188,21 +190,6 @@ def _to_response(result: Any) -> Response:
     return Response(json=result)
 
 
-def _takes_request(method: Callable[..., Any]) -> bool:
-    """False if the first parameter is an argument of a command, where a request would count as a flag that is set."""
-    first = next(iter(signature_of(method).parameters.values()), None)
-    if first is None:
-        return False
-    # The annotation can be a string, so only its text is compared.
-    is_argument = first.annotation not in (first.empty, object) and not re.search(r"\b(Request|Any)\b", str(first.annotation))
-    if not is_argument:
-        return True
-    if first.default is first.empty:
-        raise TypeError("a route can pass only a Request, and not the argument '%s'; call %s from another method that takes the Request"
-                        % (first.name, method.__name__))
-    return False
-
-
 def _command_permissions(cls: type, method: str) -> set[str]:
     """The permissions of the commands that the method implements, in the class or in one of its bases."""
     members = [vars(base)[method] for base in cls.__mro__ if method in vars(base)]
@@ -216,18 +203,55 @@ def _command_permissions(cls: type, method: str) -> set[str]:
 class _Route(Handler):
     kind = "route"
 
+    def __init__(self, key: str, declaration: dict[str, Any], responses: Mapping[int, Any] | None):
+        super().__init__(key, declaration)
+        self._responses = responses
+        self._signatures: dict[Any, RouteSignature] = {}  # By function, because a subclass can override the method.
+
+    def _signature(self, method: Callable[..., Any]) -> RouteSignature:
+        function = getattr(method, "__func__", method)
+        if (signature := self._signatures.get(function)) is None:
+            signature = self._signatures[function] = RouteSignature(method, self.declaration["path"], self._responses)
+        return signature
+
+    def _signature_in(self, cls: type, method: str) -> RouteSignature | None:
+        member = getattr(cls, method)
+        is_instance_method = isinstance(inspect.getattr_static(cls, method), types.FunctionType)
+        return self._signature(types.MethodType(member, cls) if is_instance_method else member) if callable(member) else None
+
+    def review(self, cls: type, method: str, warnings: list[str], notes: list[str]) -> None:
+        if (signature := self._signature_in(cls, method)) is None:
+            return
+        if signature.problem is not None:
+            warnings.append("the route %s cannot be called: %s" % (method, signature.problem))
+        if signature.unbound and not _command_permissions(cls, method):
+            notes.append("'%s' of the route %s keeps its default; to read it from the request, annotate it with a Field"
+                         % (signature.unbound[0], method))
+
     def declare(self, cls: type, method: str) -> dict[str, Any]:
         needed = _command_permissions(cls, method)
         is_read = self.declaration["method"] == "GET" and needed <= {"r"}
         return dict(self.declaration, perm=self.declaration["perm"] or ("admin" if "*" in needed else "r" if is_read else "rw"))
 
     def call(self, method: Callable[..., Any], params: dict[str, Any]) -> dict[str, Any]:
+        signature = self._signature(method)
         try:
-            result = method(Request(params)) if _takes_request(method) else method()
-        except _InvalidBody as error:
+            result = signature.call(method, lambda: Request(params))
+        except InvalidRequest as error:
             result = _error_response(-errno.EINVAL, str(error))
         except Exception as error:
             if (refusal := deliberate_error(error)) is None:
                 raise
             result = _error_response(*refusal)
-        return _to_response(result).to_wire()
+        wire = _to_response(result).to_wire()
+        if signature.returns_objects and "json" in wire:
+            wire["json"] = plain(wire["json"])
+        return wire
+
+
+def describe_routes(cls: type, handlers: Handlers) -> dict[str, Any]:
+    """The result of the host's `describe_routes`."""
+    named = Named()
+    routes = {handler.key: signature.describe(handler.declaration["method"], named) for handler, method in handlers.all()
+              if isinstance(handler, _Route) and (signature := handler._signature_in(cls, method))}
+    return {"routes": routes, "schemas": named.schemas}

@@ -69,6 +69,7 @@ class Runner:
             "schedule": lambda number, params: self._on_work("schedule", params["name"], number, params),
             "job": lambda number, params: self._on_work("job", params["job"]["name"], number, params),
             "route": self._on_route,
+            "describe_routes": self._on_describe_routes,
             "initialize": self._on_initialize,
             "migrate_store": self._on_migrate_store,
             "import_state": self._on_import_state,
@@ -347,6 +348,11 @@ class Runner:
     def _on_route(self, number: int, params: "Any") -> None:
         key = "%s %s" % (params["method"], params["route"])
         self._work(self._commands, number, lambda: self._handle("route", key, params))
+
+    def _on_describe_routes(self, number: int, params: "Any") -> None:
+        from .routes import describe_routes
+        # Not on the commands' thread, which a slow command can occupy.
+        self._work(self._remotes, number, lambda: describe_routes(type(self._module), self._handlers))
 
     def _handle(self, kind: str, key: str, params: "Any") -> "Dict[str, Any]":
         if self._module is None or self._host is None:

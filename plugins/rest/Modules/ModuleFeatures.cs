@@ -12,7 +12,12 @@ internal sealed class ModuleFeatures(JsonElement document)
     private const string OwnName = "rest";
 
     /// <summary>One route of a module. The path is relative to the module's root and begins with a slash.</summary>
-    public sealed record Route(string Module, string Method, string Path, string Description, string Permission, JsonElement BodySchema);
+    /// <param name="Json">Its whole entry.</param>
+    public sealed record Route(string Module, string Method, string Path, string Description, string Permission, JsonElement Json)
+    {
+        public static Route Of(string module, JsonElement json) =>
+            new(module, json.Text("method"), json.Text("path"), json.Text("desc"), json.Text("perm"), json);
+    }
 
     /// <summary>A module's own advice for a health check.</summary>
     public sealed record Advice(string Module, string Explanation, string Remedy);
@@ -20,8 +25,7 @@ internal sealed class ModuleFeatures(JsonElement document)
     public IEnumerable<Route> Routes =>
         from module in document.Members()
         from route in module.Value.Items("routes")
-        select new Route(
-            module.Name, route.Text("method"), route.Text("path"), route.Text("desc"), route.Text("perm"), route.At("body_schema"));
+        select Route.Of(module.Name, route);
 
     public IEnumerable<string> ModulesWithPages =>
         document.Members().Select(static module => module.Name).Where(module => PagesOf(module).Any()).Order(StringComparer.Ordinal);

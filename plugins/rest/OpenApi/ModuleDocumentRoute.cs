@@ -2,6 +2,7 @@ using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.Plugins.Rest.Modules;
 using MgrPlatform.Plugins.Rest.Routes;
 using MgrPlatform.Plugins.Rest.Server;
+using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.OpenApi;
 
@@ -13,14 +14,31 @@ internal static class ModuleDocumentRoute
         {
             var module = RouteScope.NameOf(context, "name");
             var features = await ModuleFeatures.ReadAsync(cluster, context.RequestAborted);
-            var routes = features.Routes.Where(route => route.Module == module).ToList();
-            if (routes.Count == 0)
+            if (!features.Routes.Any(route => route.Module == module))
             {
                 throw ProblemException.NotFound($"there is no enabled module '{module}' that has routes");
             }
 
+            var api = await ReadAsync(cluster, module, features, context.RequestAborted);
             var scope = Caller.Of(context).Scope;
-            var allowed = routes.Where(route => scope is null || scope.Allows(route));
-            await Responses.WriteAsync(context, OpenApiDocument.Of(routes: [], commands: [], allowed, $"Module {module}"));
+            var allowed = api.Routes.FindAll(route => scope is null || scope.Allows(route));
+            await Responses.WriteAsync(context, OpenApiDocument.OfModule(api with { Routes = allowed }));
         });
+
+    /// <summary>The host's message is replaced, because why a module does not run can quote anything that the module knows.</summary>
+    private static async Task<ModuleApi> ReadAsync(
+        ClusterView cluster, string module, ModuleFeatures features, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ModuleApi.ReadAsync(cluster, module, cancellationToken);
+        }
+        catch (ProblemException failed)
+        {
+            var detail = failed.Status == StatusCodes.Status503ServiceUnavailable
+                ? $"module '{module}' is not running or is busy; retry later"
+                : $"module '{module}' cannot describe its routes; for details, run: {features.PublicCli} module routes {module}";
+            throw new ProblemException(failed.Status, detail, failed.Errno);
+        }
+    }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Plugins.Rest.Commands;
@@ -13,7 +12,7 @@ namespace MgrPlatform.Plugins.Rest.OpenApi;
 internal static partial class OpenApiDocument
 {
     public static JsonObject Of(
-        IEnumerable<RestRoute> routes, IEnumerable<CommandDescription> commands, IEnumerable<ModuleFeatures.Route> declared, string title)
+        IEnumerable<RestRoute> routes, IEnumerable<CommandDescription> commands, IEnumerable<ModuleApi> modules, string title)
     {
         var paths = new JsonObject();
         foreach (var route in routes.Where(static route => !route.Path.Contains("**", StringComparison.Ordinal)))
@@ -32,16 +31,37 @@ internal static partial class OpenApiDocument
         }
 
         var schemas = ResponseSchemas.Components();
-        foreach (var route in declared)
+        foreach (var module in modules)
         {
-            Add(paths, RouteProxy.RootOf(route.Module) + route.Path, route.Method, Operation(route, schemas));
+            AddModule(paths, module, new ModuleSchemas(schemas, module.Schemas, prefix: module.Name + " "));
         }
 
+        return Assemble(paths, schemas, title, version: "2");
+    }
+
+    public static JsonObject OfModule(ModuleApi module)
+    {
+        JsonObject paths = [];
+        var schemas = new JsonObject { ["Problem"] = ResponseSchemas.Component("Problem") };
+        AddModule(paths, module, new ModuleSchemas(schemas, module.Schemas, prefix: ""));
+        return Assemble(paths, paths.Count > 0 ? schemas : [], $"Module {module.Name}", module.Version is "" ? "0" : module.Version);
+    }
+
+    private static void AddModule(JsonObject paths, ModuleApi module, ModuleSchemas schemas)
+    {
+        foreach (var route in module.Routes)
+        {
+            Add(paths, RouteProxy.RootOf(module.Name) + route.Path, route.Method, new ModuleOperation(route, schemas).Describe());
+        }
+    }
+
+    private static JsonObject Assemble(JsonObject paths, JsonObject schemas, string title, string version)
+    {
         AddOperationIds(paths);
         var document = new JsonObject
         {
             ["openapi"] = "3.1.0",
-            ["info"] = new JsonObject { ["title"] = title, ["version"] = "2" },
+            ["info"] = new JsonObject { ["title"] = title, ["version"] = version },
             ["servers"] = new JsonArray(new JsonObject { ["url"] = "/" }),
             ["security"] = new JsonArray(
                 new JsonObject { ["username"] = new JsonArray(), ["apikey"] = new JsonArray() },
@@ -110,39 +130,6 @@ internal static partial class OpenApiDocument
         }
 
         return parameters;
-    }
-
-    /// <summary>A route can declare the schema of its request. Any response is allowed.</summary>
-    private static JsonObject Operation(ModuleFeatures.Route route, JsonObject schemas)
-    {
-        var operation = new JsonObject
-        {
-            ["summary"] = route.Description.Length > 0 ? route.Description : $"{route.Method} {route.Path}",
-            ["description"] = route.Permission switch
-            {
-                "r" => "A read-only API key is sufficient.",
-                "rw" => "Requires a full API key, or a key for this module that is not read-only.",
-                _ => "Requires a full API key.",
-            },
-            ["tags"] = new JsonArray(route.Module),
-            ["parameters"] = PathParameters(route.Path),
-        };
-        if (route.BodySchema.ValueKind == JsonValueKind.Object)
-        {
-            var name = NotInIdentifier().Replace($"{route.Module} {route.Method.ToLowerInvariant()} {route.Path} body", "_");
-            AddBody(operation, BodySchema.Add(schemas, name, route.BodySchema));
-        }
-        else if (route.Method is not ("GET" or "DELETE"))
-        {
-            AddBody(operation, new JsonObject());
-        }
-
-        operation["responses"] = new JsonObject
-        {
-            ["2XX"] = Result("The module's response", "*/*", []),
-            ["default"] = Result("Error", "application/problem+json", ResponseSchemas.Of("Problem")),
-        };
-        return operation;
     }
 
     private static JsonObject Operation(RestRoute route)

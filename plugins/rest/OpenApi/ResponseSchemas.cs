@@ -14,7 +14,7 @@ internal static class ResponseSchemas
     /// <summary>The members of each object, as <c>name:type</c>.</summary>
     private static readonly Dictionary<string, string> Objects = new(StringComparer.Ordinal)
     {
-        ["Problem"] = "type:string title:string status:integer detail:string errno:integer stdout:string",
+        ["Problem"] = "type:string title:string status:integer detail:string error:string errno:integer stdout:string",
         ["CommandResult"] = "retval:integer output:any stdout:string stderr:string",
         ["Command"] = "prefix:string path:string help:string perm:string arguments:Argument[] needs_full_key:boolean shell_only:boolean",
         ["Argument"] = "name:string type:string required:boolean schema:object description:string example:string",
@@ -123,8 +123,18 @@ internal static class ResponseSchemas
         ["/openapi.json"] = "object",
     };
 
-    public static JsonObject Components() =>
-        new(Objects.Select(static pair => KeyValuePair.Create(pair.Key, (JsonNode?)ObjectOf(pair.Value))));
+    public static JsonObject Components() => new(Objects.Keys.Select(static name => KeyValuePair.Create(name, (JsonNode?)Component(name))));
+
+    public static JsonObject Component(string name)
+    {
+        var schema = ObjectOf(Objects[name]);
+        if (name == "Problem")
+        {
+            schema["required"] = new JsonArray("type", "title", "status", "detail", "error");
+        }
+
+        return schema;
+    }
 
     public static JsonObject Of(RestRoute route) => route switch
     {

@@ -23,6 +23,7 @@ public sealed partial class MessageShape
         ["command.result.tables"] = ["key", "title", "columns", "rows"],
         ["command.result.tables.columns"] = ["key", "title", "kind", "decimals", "total"],
         ["config_failed.params"] = ["message"],
+        ["describe_routes.result"] = ["routes", "schemas"],
         ["end_transaction.params"] = ["transaction", "writes"],
         ["file_read.params"] = ["path"],
         ["get.params"] = ["name", "have", "changes"],

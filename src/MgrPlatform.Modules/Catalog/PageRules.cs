@@ -22,6 +22,12 @@ internal static class PageRules
         return null;
     }
 
+    /// <summary>The rest of such a page works, so this does not fail the load.</summary>
+    public static IEnumerable<string> FindUnknownMetrics(ImmutableArray<PluginPage> pages, IEnumerable<string> metrics) =>
+        from page in pages
+        from metric in page.Sections.Select(static section => section.Metric).Where(static name => name.Length > 0).Except(metrics)
+        select $"the page '{page.Title}' in {PluginManifest.FileName} shows the metric '{metric}', which {Undeclared}";
+
     private static IEnumerable<string> FindMismatches(PluginPage page, ImmutableArray<CommandDeclaration> commands)
     {
         HashSet<string> argumentNames = [];

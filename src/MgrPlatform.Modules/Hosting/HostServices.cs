@@ -144,6 +144,7 @@ public static class HostServices
     private static IServiceCollection AddMetricsAndRoutes(this IServiceCollection services) => services
         .AddFeature(static s => new ModuleMetrics(s.Get<ModuleDirectory>()))
         .AddScoped(static s => new RouteLocator(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>()))
+        .AddFeature(static s => new RouteDescriptions(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddFeature(static s => new RouteCalls(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<ActionGate>()));
 

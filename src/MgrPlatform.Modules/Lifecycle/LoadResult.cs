@@ -89,9 +89,11 @@ public sealed record LoadResult(string? Problem)
 
         // ceph-mgr tolerates inconsistent options, and Ceph's own modules have some.
         var errors = plugin.IsCephPlugin ? declarations.Misspellings : declarations.Warnings;
+        var metrics = declarations.Items.Where(static entry => entry.Section == "metrics").Select(static entry => entry.Item.Name);
+        var unknownMetrics = problem is null ? PageRules.FindUnknownMetrics(plugin.Manifest?.Pages ?? [], metrics) : [];
         return new LoadResult(problem is "" ? "it reports that it cannot run, and gives no reason" : problem)
         {
-            Errors = [.. inspected.Errors, .. errors, .. refusals],
+            Errors = [.. inspected.Errors, .. errors, .. refusals, .. unknownMetrics],
             Notes = [.. inspected.Notes, .. declarations.Warnings.Except(errors), .. declarations.Notes, .. declarations.CompilerWarnings],
             HasRefusedCommands = refusals.Length > 0,
             Declarations = declarations,

@@ -65,6 +65,21 @@ public sealed class CheckCommandTests
     }
 
     [Fact]
+    public async Task A_page_with_an_unknown_metric_fails()
+    {
+        const string Manifest = """
+            {"name": "hello", "language": "python", "pages": [{"title": "Use", "sections": [{"view": "metric", "metric": "used"}]}]}
+            """;
+        await File.WriteAllTextAsync(Path.Combine(_folder, "plugin.json"), Manifest, TestContext.Current.CancellationToken);
+        TestModuleHost.WriteFile(_folder, "", "module.py", "from mgr_module import MgrModule\nclass Module(MgrModule): pass\n");
+
+        var run = await CheckAsync();
+
+        Assert.NotEqual(0, run.ExitCode);
+        Assert.Contains("shows the metric 'used', which the module does not declare", run.Everything, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_library_without_an_extension_for_this_Python_gets_a_warning()
     {
         const string Old = "cpython-38-x86_64-linux-gnu.so";

@@ -7,6 +7,8 @@ internal static class FrameworkTypes
 {
     public static bool IsHttpResult(Type type) => Is(type, "Microsoft.AspNetCore.Http.IResult");
 
+    public static bool DeclaresResponse(Type attribute) => Is(attribute, "Microsoft.AspNetCore.Mvc.ProducesResponseTypeAttribute");
+
     public static bool HasValidation(ParameterInfo parameter) => parameter.CustomAttributes.Any(IsValidation);
 
     public static bool HasValidation(PropertyInfo property) => property.CustomAttributes.Any(IsValidation);

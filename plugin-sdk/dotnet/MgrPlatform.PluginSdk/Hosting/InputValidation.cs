@@ -21,6 +21,19 @@ internal static class InputValidation
     /// <exception cref="CommandException">The body or an object in it is invalid.</exception>
     public static void CheckBody(object body) => Visit(body, "$", new HashSet<object>(ReferenceEqualityComparer.Instance));
 
+    /// <summary>Includes those of the constructor's parameter, because that is where a positional record has them.</summary>
+    public static List<T> AttributesOf<T>(PropertyInfo property)
+        where T : Attribute =>
+    [
+        .. property.GetCustomAttributes<T>(),
+        .. property.ReflectedType!.GetConstructors()
+            .Concat(property.DeclaringType!.GetConstructors(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance))
+            .SelectMany(static constructor => constructor.GetParameters())
+            .Where(parameter => property.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase))
+            .Distinct()
+            .SelectMany(static parameter => parameter.GetCustomAttributes<T>()),
+    ];
+
     private static void Visit(object? value, string path, HashSet<object> seen)
     {
         if (value is null or string or byte[] or JsonNode || !seen.Add(value))
@@ -56,7 +69,7 @@ internal static class InputValidation
         var type = owner.GetType();
         foreach (var property in type.GetProperties(BindingFlags.Public | BindingFlags.Instance))
         {
-            var rules = RulesOf(property);
+            var rules = AttributesOf<ValidationAttribute>(property);
             var isInput = ReadContract.SetterOf(property) is not null && !InheritedAttributes.IsIgnored(property);
             if (property.CanRead && property.GetIndexParameters().Length == 0 && (isInput || rules.Count > 0))
             {
@@ -71,18 +84,6 @@ internal static class InputValidation
         Check(owner, type.GetCustomAttributes<ValidationAttribute>(), context);
         ThrowFirst((owner as IValidatableObject)?.Validate(context) ?? []);
     }
-
-    // The attributes of a positional record are on its constructor's parameters.
-    private static List<ValidationAttribute> RulesOf(PropertyInfo property) =>
-    [
-        .. property.GetCustomAttributes<ValidationAttribute>(),
-        .. property.ReflectedType!.GetConstructors()
-            .Concat(property.DeclaringType!.GetConstructors(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance))
-            .SelectMany(static constructor => constructor.GetParameters())
-            .Where(parameter => property.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase))
-            .Distinct()
-            .SelectMany(static parameter => parameter.GetCustomAttributes<ValidationAttribute>()),
-    ];
 
     private static void Check(object? value, IEnumerable<ValidationAttribute> rules, ValidationContext context) =>
         ThrowFirst(rules.Select(rule => Apply(rule, value, context)));

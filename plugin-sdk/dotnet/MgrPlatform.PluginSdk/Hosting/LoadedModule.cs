@@ -21,6 +21,7 @@ internal sealed class LoadedModule
     private readonly IHostChannel _channel;
     private readonly CoalescedWork _apply;
     private readonly CoalescedWork _tell;
+    private readonly List<string> _metricWarnings = [];
 
     public LoadedModule(MgrModule module, ModuleHost host, ModuleServices? services, ILogger log, IHostChannel channel)
     {
@@ -65,7 +66,7 @@ internal sealed class LoadedModule
             ["options"] = _options.Declarations(),
             ["schedules"] = _schedules.Declarations(),
             ["jobs"] = _jobs.Declarations(),
-            ["metrics"] = metrics.Declare(Module),
+            ["metrics"] = metrics.Declare(Module, _services, _metricWarnings),
             ["routes"] = _routes.Declarations(),
             ["notify_types"] = new JsonArray([.. NotifyTypes().Select(static type => (JsonNode)type)]),
             ["can_run"] = reason is null,
@@ -78,6 +79,8 @@ internal sealed class LoadedModule
         AddMistakes(declarations);
         return declarations;
     }
+
+    public JsonObject DescribeRoutes() => _routes.Describe();
 
     /// <summary>This fails the start and not the load, because the operator needs the declarations to correct an option.</summary>
     public void RequireValidOptions()
@@ -195,15 +198,22 @@ internal sealed class LoadedModule
     {
         var type = Module.GetType();
         List<string> warnings = [.. _services?.Warnings ?? [], .. new SignatureCheck(type, _routes).Warnings, .. _routes.Mistakes];
+        warnings.AddRange(_metricWarnings);
         if (ConfigureServicesMethod.FindMistake(type) is { } mistake)
         {
             warnings.Add(mistake);
         }
 
         declarations["warnings"] = ProtocolJson.From(warnings.Distinct().Take(MaxMessages));
+        List<string> notes = [.. _services?.Notes ?? []];
         if (_services?.FindInvalidOptions() is { } problem)
         {
-            declarations["notes"] = new JsonArray(problem);
+            notes.Add(problem);
+        }
+
+        if (notes.Count > 0)
+        {
+            declarations["notes"] = ProtocolJson.From(notes);
         }
     }
 

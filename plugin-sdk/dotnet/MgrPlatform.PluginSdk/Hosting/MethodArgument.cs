@@ -31,7 +31,8 @@ internal sealed class MethodArgument
             && nullability.Create(parameter).WriteState != NullabilityState.Nullable;
     }
 
-    public string Name { get; }
+    /// <summary>The name that a client sends, and that errors show. A route can have another one than a command.</summary>
+    public string Name { get; set; }
 
     public ArgumentAttribute? Attribute { get; }
 

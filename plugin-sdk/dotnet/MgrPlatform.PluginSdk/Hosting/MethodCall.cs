@@ -29,6 +29,8 @@ internal sealed class MethodCall
 
     public IReadOnlyList<MethodArgument> Arguments { get; }
 
+    public MethodInfo Method => _method;
+
     public string Name => $"{_method.DeclaringType?.Name}.{_method.Name}";
 
     public ModuleCallException Invalid(string problem) => new(-ErrorCode.Invalid, $"{Name} {problem}");

@@ -34,8 +34,11 @@ internal sealed class MetricBatch : IAsyncDisposable
     }
 
     /// <summary>Takes over the module's metrics.</summary>
+    /// <param name="module">The module.</param>
+    /// <param name="services">Its container, if it has one.</param>
+    /// <param name="warnings">Receives a message for each metric that cannot be exported.</param>
     /// <returns>Their declarations.</returns>
-    public JsonArray Declare(MgrModule module)
+    public JsonArray Declare(MgrModule module, ModuleServices? services, List<string> warnings)
     {
         Metric[] metrics = [.. InFields(module).Concat(module.ListMetrics()).Distinct()];
         if (metrics.GroupBy(static metric => metric.Name).FirstOrDefault(static group => group.Count() > 1) is { } twice)
@@ -43,7 +46,12 @@ internal sealed class MetricBatch : IAsyncDisposable
             throw new ModuleCallException(-ErrorCode.Exists, $"{module.GetType().Name} has two metrics '{twice.Key}'; rename one.");
         }
 
-        _metrics = metrics;
+        var discovery = new MetricDiscovery(module.GetType().Assembly);
+        Array.ForEach(metrics, discovery.Search);
+        discovery.Search(module);
+        services?.FindMetrics(discovery);
+        warnings.AddRange(discovery.Warnings);
+        _metrics = metrics = [.. discovery.Metrics];
         Array.ForEach(metrics, metric => metric.Family.Attach(this));
         return [.. metrics.Select(static metric => metric.Family.Declaration(metric.Unit))];
     }

@@ -103,6 +103,7 @@ public sealed class ModuleInstance : IAsyncDisposable
                 "route" => _replyLimit.ApplyToRoute(await Loaded().HandleRouteAsync(parameters, cancellationToken).ConfigureAwait(false)),
                 "notify" => await NotifyAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "remote" => await RemoteAsync(parameters, cancellationToken).ConfigureAwait(false),
+                "describe_routes" => Loaded().DescribeRoutes(),
                 "ping" => [],
                 "shutdown" => await ShutdownAsync(parameters, cancellationToken).ConfigureAwait(false),
                 _ => null,

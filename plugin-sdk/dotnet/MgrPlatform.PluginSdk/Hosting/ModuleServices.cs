@@ -16,6 +16,7 @@ internal sealed class ModuleServices : IAsyncDisposable
     private readonly Type _type;
     private readonly ServiceProvider _provider;
     private readonly bool _configuresJson;
+    private readonly IServiceCollection _services;
 
     /// <param name="type">The module's class.</param>
     /// <param name="host">Its host.</param>
@@ -44,10 +45,14 @@ internal sealed class ModuleServices : IAsyncDisposable
         OptionsSources = [.. services.Select(static service => service.ImplementationInstance).OfType<OptionsSource>().Distinct()];
         Warnings.AddRange(ServiceCheck.FindIgnored(type, services, OptionsSources));
         _configuresJson = services.Any(ServiceCheck.ConfiguresJson);
+        Notes.AddRange(ServiceCheck.FindMeters(type, services));
+        _services = services;
         _provider = services.BuildServiceProvider(validateScopes: true);
     }
 
     public List<string> Warnings { get; } = [];
+
+    public List<string> Notes { get; } = [];
 
     public List<OptionsSource> OptionsSources { get; }
 
@@ -59,6 +64,31 @@ internal sealed class ModuleServices : IAsyncDisposable
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     public RequestServices BeginRequest() => new(_provider);
+
+    /// <summary>Constructs the singletons that have a metric, because the host must know all metrics when the module loads.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public void FindMetrics(MetricDiscovery discovery)
+    {
+        foreach (var service in _services.OrderBy(static service => service.Lifetime))
+        {
+            var type = ServiceCheck.ImplementationOf(service);
+            if (!MetricDiscovery.IsMetric(type) && MetricDiscovery.FindMetricField(type) is null)
+            {
+                continue;
+            }
+
+            if (service.Lifetime != ServiceLifetime.Singleton || service.ServiceType.IsGenericTypeDefinition)
+            {
+                discovery.CheckShortLived(type);
+                continue;
+            }
+
+            foreach (var instance in _provider.GetKeyedServices(service.ServiceType, service.ServiceKey).OfType<object>())
+            {
+                discovery.Search(instance);
+            }
+        }
+    }
 
     /// <summary>Runs the validators of ValidateOnStart.</summary>
     /// <returns>Why the module must not start, or null.</returns>

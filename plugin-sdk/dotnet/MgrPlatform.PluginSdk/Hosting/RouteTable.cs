@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Hosting.Descriptions;
 using MgrPlatform.PluginSdk.Hosting.Requests;
 
 namespace MgrPlatform.PluginSdk.Hosting;
@@ -33,6 +34,8 @@ internal sealed class RouteTable
         .Any(bound => IsSame(bound.Argument.Parameter, parameter) && bound.Attribute?.GetType() == attribute);
 
     public JsonNode Declarations() => _declarations.DeepClone();
+
+    public JsonObject Describe() => RouteDescriptions.Of(_routes, _services?.Json);
 
     public async Task<JsonObject> HandleAsync(MgrModule module, JsonElement parameters, CancellationToken cancellationToken)
     {
@@ -139,7 +142,7 @@ internal sealed class RouteTable
         };
         if (binding.Body is not null)
         {
-            declaration["body_schema"] = BodySchema.Of(binding, _services?.Json?.Requests ?? RequestJson.Default, Mistakes);
+            BodyType.Check(binding, _services?.Json?.Requests ?? RequestJson.Default, Mistakes);
         }
 
         _declarations.Add((JsonNode)declaration);

@@ -41,6 +41,18 @@ internal static class ServiceCheck
         }
     }
 
+    /// <summary>For a factory, only the type of the service is known.</summary>
+    public static Type ImplementationOf(ServiceDescriptor service) => (service.IsKeyedService
+        ? service.KeyedImplementationType ?? service.KeyedImplementationInstance?.GetType()
+        : service.ImplementationType ?? service.ImplementationInstance?.GetType()) ?? service.ServiceType;
+
+    /// <summary>This is not a mistake if the module has an exporter of its own.</summary>
+    public static IEnumerable<string> FindMeters(Type module, IServiceCollection services) =>
+        from type in services.Select(ImplementationOf).Where(type => type.Assembly == module.Assembly).Distinct()
+        where type.GetConstructors().SelectMany(static constructor => constructor.GetParameters())
+            .Any(static parameter => parameter.ParameterType.FullName == "System.Diagnostics.Metrics.IMeterFactory")
+        select $"{type.Name} takes an IMeterFactory, whose instruments mgrp does not export; use CounterMetric or GaugeMetric.";
+
     /// <summary>The type of the service, or of the options that it configures.</summary>
     private static Type SubjectOf(ServiceDescriptor service) =>
         service.ServiceType is { Namespace: "Microsoft.Extensions.Options", GenericTypeArguments: [var options] }

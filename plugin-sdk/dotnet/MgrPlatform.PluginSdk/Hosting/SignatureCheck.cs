@@ -70,7 +70,7 @@ internal sealed class SignatureCheck
     {
         foreach (var attribute in member.CustomAttributes)
         {
-            if (FrameworkTypes.IsOfAspNet(attribute.AttributeType))
+            if (FrameworkTypes.IsOfAspNet(attribute.AttributeType) && !FrameworkTypes.DeclaresResponse(attribute.AttributeType))
             {
                 return attribute.AttributeType;
             }
@@ -87,8 +87,8 @@ internal sealed class SignatureCheck
         .Select(static attribute => $"has {attribute.AttributeType.Name}, which is ignored; use Permission, [Argument] or RouteRequest")
         .FirstOrDefault();
 
-    private static bool ChangesNothing(CustomAttributeData attribute) =>
-        attribute is { AttributeType.Name: "FromQueryAttribute" or "FromRouteAttribute", NamedArguments.Count: 0 };
+    private static bool ChangesNothing(CustomAttributeData attribute) => FrameworkTypes.DeclaresResponse(attribute.AttributeType)
+        || attribute is { AttributeType.Name: "FromQueryAttribute" or "FromRouteAttribute", NamedArguments.Count: 0 };
 
     private string? FindResultProblem(MethodInfo method, Type role)
     {

@@ -1,13 +1,31 @@
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.PluginSdk.Hosting.Requests;
 
 /// <summary>Finds what keeps a type from being bound as its author expects.</summary>
 internal static class BodyType
 {
+    private const int MaxTypes = 200; // A generic type can refer to ever larger instances of itself.
     private const BindingFlags PublicMembers = BindingFlags.Public | BindingFlags.Instance;
+
+    /// <param name="route">A route with a body.</param>
+    /// <param name="json">What reads the body.</param>
+    /// <param name="mistakes">Receives the members that are not bound as their attributes suggest.</param>
+    /// <exception cref="ModuleCallException">No request can give a value of the type.</exception>
+    public static void Check(RouteBinding route, RequestJson json, List<string> mistakes)
+    {
+        try
+        {
+            Check(json.ContractOf(route.Body!.Type), json, [], mistakes);
+        }
+        catch (Exception error) when (error is InvalidOperationException or NotSupportedException)
+        {
+            throw route.Call.Invalid($"cannot read '{route.Body!.Argument.ParameterName}' from the body: {error.Message}");
+        }
+    }
 
     /// <returns>Why no request can give a value of the type, or null.</returns>
     public static string? FindProblem(JsonTypeInfo contract) => contract switch
@@ -21,7 +39,33 @@ internal static class BodyType
         _ => null,
     };
 
-    public static IEnumerable<string> FindMistakes(JsonTypeInfo contract)
+    private static void Check(JsonTypeInfo contract, RequestJson json, HashSet<Type> seen, List<string> mistakes)
+    {
+        if (seen.Count >= MaxTypes || !seen.Add(contract.Type))
+        {
+            return;
+        }
+
+        if (FindProblem(contract) is { } problem)
+        {
+            throw new NotSupportedException(problem);
+        }
+
+        mistakes.AddRange(FindMistakes(contract));
+        var members = contract.Properties.Where(static member => member.CustomConverter is null && BodyNames.IsInput(member));
+        Type?[] parts =
+        [
+            contract.ElementType ?? CopiedCollectionConverter.FindSource(contract),
+            .. members.Select(static member => member.PropertyType),
+            .. contract.PolymorphismOptions?.DerivedTypes.Select(static derived => derived.DerivedType) ?? [],
+        ];
+        foreach (var part in parts.OfType<Type>())
+        {
+            Check(json.ContractOf(part), json, seen, mistakes);
+        }
+    }
+
+    private static IEnumerable<string> FindMistakes(JsonTypeInfo contract)
     {
         foreach (var member in contract.Properties)
         {

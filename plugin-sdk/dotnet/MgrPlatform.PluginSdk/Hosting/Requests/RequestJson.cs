@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using MgrPlatform.PluginSdk.Hosting.Json;
 
@@ -16,28 +15,16 @@ internal sealed class RequestJson(JsonSerializerOptions options)
 
     public static RequestJson Default => field ??= new RequestJson(ReadContract.CreateForRequests());
 
-    public JsonTypeInfo ContractOf(Type type)
+    public JsonSerializerOptions Options
     {
-        options.MakeReadOnly(); // Otherwise it caches no contract.
-        return options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
+        get
+        {
+            options.MakeReadOnly(); // Otherwise it caches no contract.
+            return options;
+        }
     }
 
-    /// <summary>The contract for a schema: without the members that a request cannot set, and with numbers only as numbers.</summary>
-    public JsonTypeInfo InputContractOf(Type type)
-    {
-        static void RemoveOutputs(JsonTypeInfo contract) => contract.Properties
-            .Where(static member => !member.IsExtensionData && !BodyNames.IsInput(member))
-            .ToList()
-            .ForEach(member => contract.Properties.Remove(member));
-        var describing = new JsonSerializerOptions(options)
-        {
-            NumberHandling = JsonNumberHandling.Strict,
-            ReferenceHandler = null,
-            TypeInfoResolver = options.TypeInfoResolver!.WithAddedModifier(RemoveOutputs),
-        };
-        describing.MakeReadOnly();
-        return describing.GetTypeInfo(type);
-    }
+    public JsonTypeInfo ContractOf(Type type) => Options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
 
     /// <exception cref="JsonException">The text is not JSON, or does not fit the type.</exception>
     public object? Read(string json, Type type) => ModuleJson.Guard(() =>

@@ -29,6 +29,8 @@ internal sealed class RouteParameter
             ParameterSource.Header => givenName ?? Name.Replace('_', '-'),
             _ => Name,
         };
+        argument.Name = Source == ParameterSource.Body ? "body" : Name;
+        IsOptionalBody = !argument.IsRequired || $"{BindingAttributes.Read(Attribute, "EmptyBodyBehavior")}" == "Allow";
     }
 
     public MethodArgument Argument { get; }
@@ -45,6 +47,8 @@ internal sealed class RouteParameter
 
     public bool IsText => Argument.CanBeText || Argument.Parser is not null;
 
+    public bool IsOptionalBody { get; }
+
     public object? ServiceKey => BindingAttributes.Read(Attribute, "Key");
 
     /// <exception cref="CommandException">The request has no valid value.</exception>
@@ -55,8 +59,7 @@ internal sealed class RouteParameter
             case ParameterSource.Service:
                 return services?.Find(Type, ServiceKey);
             case ParameterSource.Body:
-                var isOptional = !Argument.IsRequired || $"{BindingAttributes.Read(Attribute, "EmptyBodyBehavior")}" == "Allow";
-                var body = request.ReadBody(Type, isOptional) ?? Argument.Default();
+                var body = request.ReadBody(Type, IsOptionalBody) ?? Argument.Default();
                 Argument.Validate(body, module);
                 return body;
             default:

@@ -1,0 +1,180 @@
+'use strict';
+
+/** @typedef {Record<string, any>} Schema A JSON Schema. */
+/** @typedef {{params?: Schema, query?: Schema, body?: Schema, responses?: Record<string, Schema | null>}} RouteSchema */
+/** @typedef {(value: any, path: string) => string | undefined} Check Returns what is wrong with a value. */
+
+const NOTES = ['$schema', '$comment', 'title', 'description', 'default', 'examples', 'deprecated', 'format'];
+const NUMBER = /^-?\d+(\.\d+)?([eE][-+]?\d+)?$/;
+
+/** @param {unknown} value @returns {value is Schema} */
+const isObject = (value) => typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** @type {Record<string, (value: unknown) => boolean>} */
+const TYPES = {
+  string: (value) => typeof value === 'string',
+  integer: Number.isInteger,
+  number: Number.isFinite,
+  boolean: (value) => typeof value === 'boolean',
+  null: (value) => value === null,
+  array: Array.isArray,
+  object: isObject,
+};
+
+/** @param {string} type @param {(value: any) => boolean} holds @param {string} demand @returns {Check} */
+const rule = (type, holds, demand) => (value, path) => (TYPES[type](value) && !holds(value) ? `${path} must ${demand}` : undefined);
+
+/** @template T @param {T[]} items @param {(item: T, index: number) => string | undefined} check */
+function firstProblem(items, check) {
+  for (let index = 0; index < items.length; index++) {
+    const problem = check(items[index], index);
+    if (problem !== undefined) {
+      return problem;
+    }
+  }
+  return undefined;
+}
+
+/** @param {unknown[]} allowed @returns {Check} */
+const oneOf = (allowed) => (value, path) => (allowed.includes(value) ? undefined : `${path} must be one of ${allowed.join(', ')}`);
+
+/** @type {Record<string, (argument: any, schema: Schema) => Check>} */
+const KEYWORDS = {
+  type(declared) {
+    const types = [declared].flat();
+    if (!types.every((type) => Object.hasOwn(TYPES, type))) {
+      throw new TypeError(`"${declared}" is not a type of JSON Schema`);
+    }
+    return (value, path) => (types.some((type) => TYPES[type](value)) ? undefined : `${path} must have the type ${types.join(' or ')}`);
+  },
+  enum: oneOf,
+  const: (only) => oneOf([only]),
+  minimum: (bound) => rule('number', (value) => value >= bound, `be at least ${bound}`),
+  maximum: (bound) => rule('number', (value) => value <= bound, `be at most ${bound}`),
+  exclusiveMinimum: (bound) => rule('number', (value) => value > bound, `be more than ${bound}`),
+  exclusiveMaximum: (bound) => rule('number', (value) => value < bound, `be less than ${bound}`),
+  minLength: (bound) => rule('string', (value) => [...value].length >= bound, `have at least ${bound} characters`),
+  maxLength: (bound) => rule('string', (value) => [...value].length <= bound, `have at most ${bound} characters`),
+  minItems: (bound) => rule('array', (value) => value.length >= bound, `have at least ${bound} items`),
+  maxItems: (bound) => rule('array', (value) => value.length <= bound, `have at most ${bound} items`),
+  pattern(source) {
+    const expression = new RegExp(source, 'u');
+    return rule('string', (value) => expression.test(value), `match ${source}`);
+  },
+  items(item) {
+    const check = compile(item);
+    return (value, path) => (Array.isArray(value) ? firstProblem(value, (one, index) => check(one, `${path}[${index}]`)) : undefined);
+  },
+  required: (/** @type {string[]} */ names) => (value, path) =>
+    firstProblem(isObject(value) ? names : [], (name) => (Object.hasOwn(value, name) ? undefined : `${path} lacks '${name}'`)),
+  properties(members) {
+    const checks = new Map(Object.entries(members).map(([name, member]) => [name, compile(member)]));
+    return eachMember((name) => checks.get(name));
+  },
+  additionalProperties(other, schema) {
+    const check = compile(other);
+    return eachMember((name) => (Object.hasOwn(schema.properties ?? {}, name) ? undefined : check));
+  },
+  anyOf(/** @type {Schema[]} */ choices) {
+    const checks = choices.map(compile);
+    return (value, path) => (checks.some((check) => check(value, path) === undefined) ? undefined : checks[0](value, path));
+  },
+};
+
+/** @param {(name: string) => Check | undefined} checkOf @returns {Check} */
+function eachMember(checkOf) {
+  return (value, path) =>
+    firstProblem(isObject(value) ? Object.keys(value) : [], (name) => checkOf(name)?.(value[name], `${path}.${name}`));
+}
+
+/** A keyword that would not be enforced is refused, because the handler relies on it. @param {unknown} schema @returns {Check} */
+function compile(schema) {
+  if (typeof schema === 'boolean') {
+    return (_, path) => (schema ? undefined : `${path} is not allowed`);
+  }
+  if (!isObject(schema)) {
+    throw new TypeError('a JSON Schema must be an object');
+  }
+  const checks = Object.entries(schema).filter(([keyword]) => !NOTES.includes(keyword)).map(([keyword, argument]) => {
+    if (!Object.hasOwn(KEYWORDS, keyword)) {
+      throw new TypeError(`"${keyword}" cannot be checked in a request; use ${Object.keys(KEYWORDS).join(', ')}`);
+    }
+    return KEYWORDS[keyword](argument, schema);
+  });
+  return (value, path) => firstProblem(checks, (check) => check(value, path));
+}
+
+/** A text that is not of the schema's type stays as it is, so that the check refuses it. @param {string} text @param {Schema} [schema] */
+function fromText(text, schema) {
+  const types = [schema?.type].flat();
+  if (NUMBER.test(text) && (types.includes('integer') || types.includes('number'))) {
+    return Number(text);
+  }
+  return types.includes('boolean') && ['true', 'false'].includes(text) ? text === 'true' : text;
+}
+
+/** @param {Schema} schema @returns {(texts: [string, string][], path: string) => string | undefined} */
+function compileParameters(schema) {
+  if (!isObject(schema?.properties)) {
+    throw new TypeError('"params" and "query" must be JSON Schemas with "properties"');
+  }
+  const check = compile(schema);
+  return (texts, path) => {
+    const values = Object.create(null);
+    for (const [name, text] of texts) {
+      const member = Object.hasOwn(schema.properties, name) ? schema.properties[name] : undefined;
+      if (member?.type === 'array') {
+        (values[name] ??= []).push(fromText(text, member.items));
+      } else if (member !== undefined && name in values) {
+        return `${path}.${name} is given more than once`;
+      } else {
+        values[name] = fromText(text, member);
+      }
+    }
+    return check(values, path);
+  };
+}
+
+/**
+ * @param {RouteSchema} schema
+ * @returns {(request: {params: Record<string, string>, query: URLSearchParams, json(): unknown}) => string | undefined}
+ */
+function compileRequest(schema) {
+  const unknown = Object.keys(schema).find((name) => !['params', 'query', 'body', 'responses'].includes(name));
+  if (!isObject(schema) || unknown !== undefined) {
+    throw new TypeError('it must be an object with only "params", "query", "body" and "responses"');
+  }
+  if (!Object.entries(schema.responses ?? {}).every(([status, body]) => /^[2-5]\d\d$/.test(status) && (body === null || isObject(body)))) {
+    throw new TypeError('"responses" must have a JSON Schema or null for each status');
+  }
+  const params = schema.params && compileParameters(schema.params);
+  const query = schema.query && compileParameters(schema.query);
+  const body = schema.body && compile(schema.body);
+  return (request) =>
+    params?.(Object.entries(request.params), 'path') ?? query?.([...request.query], 'query') ?? body?.(request.json(), '$');
+}
+
+/** A handler's string is sent as text, and its bytes as they are. @param {Schema | null} schema */
+function contentOf(schema) {
+  if (schema === null) {
+    return {};
+  }
+  const text = schema.format === 'binary' ? 'application/octet-stream' : 'text/plain';
+  return { [schema.contentMediaType ?? (schema.type === 'string' ? text : 'application/json')]: schema };
+}
+
+/** A route's entry in the result of `describe_routes`. @param {string} method @param {RouteSchema} schema */
+function describeRoute(method, { params, query, body, responses }) {
+  /** @param {string} place @param {Schema} [group] */
+  const parameters = (place, group) => Object.entries(group?.properties ?? {})
+    .map(([name, member]) => ({ name, in: place, required: group?.required?.includes(name) ?? false, schema: member }));
+  return {
+    parameters: [...parameters('path', params), ...parameters('query', query)],
+    ...((body !== undefined || !['GET', 'DELETE'].includes(method)) && { body: { required: body !== undefined, schema: body ?? {} } }),
+    responses: responses === undefined
+      ? { '2XX': { '*/*': {} }, default: { '*/*': {} } }
+      : Object.fromEntries(Object.entries(responses).map(([status, one]) => [status, contentOf(one)])),
+  };
+}
+
+module.exports = { compileRequest, describeRoute };

@@ -1,0 +1,368 @@
+"""From a type annotation to its JSON Schema, and to the function that checks and converts a client's value."""
+
+from __future__ import annotations
+
+import enum
+import math
+import re
+import sys
+import typing
+from collections import abc
+from typing import Any, Callable
+
+from .argtypes import Argument, _is_union, _without_alias
+from .findings import Findings
+from .tables import Table, Tables
+
+Schema = typing.Dict[str, Any]
+_NONE = type(None)
+_KINDS = {str: "string", int: "integer", float: "number", bool: "boolean", _NONE: "null"}
+_EXPECTED = {str: "a string", int: "a whole number", float: "a number", bool: "true or false", _NONE: "null"}
+_SEQUENCES = (list, abc.Sequence)
+_MAPPINGS = (dict, abc.Mapping)
+
+
+class InvalidRequest(ValueError):
+    """The client's mistake. Unless the handler catches it, the client gets status 400."""
+
+
+class Field:
+    """Describes and limits a value in a route's request: `gib: Annotated[int, Field(minimum=1)]`. Needs mgrp 0.11.0.
+
+    The lengths apply to a string or a list, and `pattern` must match a whole string. A value that breaks a limit gives status 400.
+    """
+
+    def __init__(self, desc: str = "", *, minimum: float | None = None, maximum: float | None = None,
+                 min_length: int | None = None, max_length: int | None = None, pattern: str | None = None):
+        self.desc = desc
+        self.minimum = minimum
+        self.maximum = maximum
+        self.min_length = min_length
+        self.max_length = max_length
+        self.pattern = pattern
+        self._matches = None if pattern is None else re.compile(pattern, re.ASCII).fullmatch
+
+    def _check(self, value: Any, path: str) -> None:
+        if isinstance(value, (str, list)):
+            _check_range(len(value), self.min_length, self.max_length, "the length of " + path)
+        elif isinstance(value, (int, float)):
+            _check_range(value, self.minimum, self.maximum, path)
+        if isinstance(value, str) and self._matches is not None and not self._matches(value):
+            raise InvalidRequest("%s must match %s" % (path, self.pattern))
+
+    def _keywords(self, schema: Schema) -> Schema:
+        unit = "Items" if schema.get("type") == "array" else "Length"
+        keywords = {"minimum": self.minimum, "maximum": self.maximum, "min" + unit: self.min_length, "max" + unit: self.max_length,
+                    "pattern": self.pattern and "^(?:%s)$" % self.pattern}
+        return {name: value for name, value in keywords.items() if value is not None}
+
+
+def _check_range(value: float, least: float | None, most: float | None, subject: str) -> None:
+    if least is not None and value < least:
+        raise InvalidRequest("%s must be at least %s" % (subject, least))
+    if most is not None and value > most:
+        raise InvalidRequest("%s must be at most %s" % (subject, most))
+
+
+class Named:
+    """The schemas of the classes that a module's routes use."""
+
+    def __init__(self) -> None:
+        self.schemas: dict[str, Schema] = {}
+        self._names: dict[tuple[type, bool], str] = {}
+
+    def refer(self, cls: type, is_input: bool, describe: Callable[[], Schema]) -> Schema:
+        if (cls, is_input) not in self._names:
+            name = cls.__name__ + ("Input" if is_input else "")
+            name += str(len(self.schemas)) if name in self.schemas else ""
+            self._names[cls, is_input] = name
+            self.schemas[name] = {}  # Reserves the name while the members are described.
+            self.schemas[name] = describe()
+        return {"$ref": "#/components/schemas/" + self._names[cls, is_input]}
+
+
+class Shape:
+    """Any JSON value. Its subclasses narrow that."""
+
+    def read(self, value: Any, path: str) -> Any:
+        """Convert a value of a JSON body."""
+        return value
+
+    def schema(self, named: Named, is_input: bool) -> Schema:
+        return {}
+
+    def parts(self) -> list[Shape]:
+        return []
+
+    def inner(self) -> Shape:
+        """The shape without its limits, and without None."""
+        return self
+
+
+class Opaque(Shape):
+    """A type that no request can give. As a result, it has the schema `kind`."""
+
+    def __init__(self, hint: Any, kind: Any = None):
+        self.hint = hint
+        self._kind = kind
+
+    def schema(self, named: Named, is_input: bool) -> Schema:
+        return {"type": self._kind} if self._kind else {}
+
+
+class Scalar(Shape):
+    def __init__(self, kind: type):
+        self.kind = kind
+
+    def read(self, value: Any, path: str) -> Any:
+        if self.kind is float and type(value) is int and abs(value) < 1e308:
+            return float(value)
+        if self.kind is int and type(value) is float and value.is_integer():
+            return int(value)
+        if type(value) is not self.kind or (isinstance(value, float) and not math.isfinite(value)):
+            raise InvalidRequest("%s must be %s" % (path, _EXPECTED[self.kind]))
+        return value
+
+    def from_text(self, text: str) -> Any:
+        """The JSON value for a part of a URL. A text that is none stays as it is, so that `read` refuses it."""
+        if self.kind is bool:
+            return {"true": True, "false": False}.get(text.lower(), text)
+        if self.kind in (int, float) and re.fullmatch(r"-?[0-9]{1,100}(\.[0-9]+)?([eE][-+]?[0-9]+)?", text):
+            return int(text) if text.lstrip("-").isdigit() else float(text)
+        return text
+
+    def schema(self, named: Named, is_input: bool) -> Schema:
+        return {"type": _KINDS[self.kind]}
+
+
+class Choice(Scalar):
+    """A Literal or an Enum. `pairs` has each JSON value with its value in Python."""
+
+    def __init__(self, pairs: list[tuple[Any, Any]]):
+        super().__init__(type(pairs[0][0]))
+        self.pairs = pairs
+
+    def read(self, value: Any, path: str) -> Any:
+        for sent, meant in self.pairs:
+            if sent == value and type(sent) is type(value):
+                return meant
+        raise InvalidRequest("%s must be one of %s" % (path, ", ".join(str(sent) for sent, _ in self.pairs)))
+
+    def schema(self, named: Named, is_input: bool) -> Schema:
+        values = [sent for sent, _ in self.pairs]
+        return {"type": _KINDS[self.kind], "enum": values} if all(type(one) is self.kind for one in values) else {"enum": values}
+
+
+class Collection(Shape):
+    """A list, or a dictionary with texts as keys."""
+
+    def __init__(self, kind: type, item: Shape):
+        self.kind = kind
+        self.item = item
+
+    def read(self, value: Any, path: str) -> Any:
+        if self.kind is list and isinstance(value, list):
+            return [self.item.read(item, "%s[%d]" % (path, index)) for index, item in enumerate(value)]
+        if self.kind is dict and isinstance(value, dict):
+            return {key: self.item.read(item, "%s.%s" % (path, key)) for key, item in value.items()}
+        raise InvalidRequest("%s must be %s" % (path, "a list" if self.kind is list else "an object"))
+
+    def schema(self, named: Named, is_input: bool) -> Schema:
+        item = self.item.schema(named, is_input)
+        return {"type": "array", "items": item} if self.kind is list else {"type": "object", "additionalProperties": item}
+
+    def parts(self) -> list[Shape]:
+        return [self.item]
+
+
+class Either(Shape):
+    def __init__(self, choices: list[Shape]):
+        self._choices = sorted(choices, key=lambda choice: isinstance(choice, Scalar) and choice.kind is _NONE)
+
+    def read(self, value: Any, path: str) -> Any:
+        errors = []
+        for choice in self._choices:
+            try:
+                return choice.read(value, path)
+            except InvalidRequest as error:
+                errors.append(error)
+        raise errors[0]
+
+    def schema(self, named: Named, is_input: bool) -> Schema:
+        return {"anyOf": [choice.schema(named, is_input) for choice in self._choices]}
+
+    def parts(self) -> list[Shape]:
+        return self._choices
+
+    def without_none(self) -> Shape:
+        others = [choice for choice in self._choices if not (isinstance(choice, Scalar) and choice.kind is _NONE)]
+        return self if len(others) == len(self._choices) else others[0] if len(others) == 1 else Either(others)
+
+    def inner(self) -> Shape:
+        return self if (rest := self.without_none()) is self else rest.inner()
+
+
+class Limited(Shape):
+    def __init__(self, shape: Shape, field: Field):
+        self._shape = shape
+        self._field = field
+
+    def read(self, value: Any, path: str) -> Any:
+        result = self._shape.read(value, path)
+        self._field._check(value, path)
+        return result
+
+    def schema(self, named: Named, is_input: bool) -> Schema:
+        schema = self._shape.schema(named, is_input)
+        # A result is not checked, so its schema must not promise the limits.
+        for choice in schema.get("anyOf", [schema]) if is_input else ():
+            choice.update(self._field._keywords(choice) if choice.get("type") != "null" else {})
+        return dict(schema, description=self._field.desc) if self._field.desc else schema
+
+    def parts(self) -> list[Shape]:
+        return [self._shape]
+
+    def inner(self) -> Shape:
+        return self._shape.inner()
+
+
+class Record(Shape):
+    """A dataclass or a TypedDict."""
+
+    def __init__(self, cls: type, known: dict[Any, Shape]):
+        known[cls] = self
+        self.cls = cls
+        hints = {name: resolve_member(cls, name) for base in reversed(cls.__mro__) for name in getattr(base, "__annotations__", {})}
+        if is_dataclass(cls):
+            import dataclasses
+            fields = dataclasses.fields(cls)
+            self._outputs = self._always = [field.name for field in fields]
+            self._inputs = [field.name for field in fields if field.init]
+            self._required = [field.name for field in fields
+                              if field.init and field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING]
+        else:
+            # With postponed annotations, the class does not see Required and NotRequired.
+            marks = {name: getattr(typing.get_origin(hint), "_name", None) for name, hint in hints.items()}
+            self._outputs = self._inputs = list(hints)
+            self._required = self._always = [name for name, mark in marks.items() if mark == "Required"
+                                             or (mark != "NotRequired" and name in getattr(cls, "__required_keys__", ()))]
+        self._members = {name: shape_of(hints[name], known) for name in self._outputs}
+
+    def read(self, value: Any, path: str) -> Any:
+        if not isinstance(value, dict):
+            raise InvalidRequest("%s must be an object" % path)
+        for name in self._required:
+            if name not in value:
+                raise InvalidRequest("%s lacks '%s'" % (path, name))
+        members = {name: self._members[name].read(value[name], "%s.%s" % (path, name)) for name in self._inputs if name in value}
+        try:
+            return self.cls(**members)
+        except ValueError as error:
+            raise InvalidRequest("%s is invalid: %s" % (path, error)) from None
+
+    def schema(self, named: Named, is_input: bool) -> Schema:
+        def describe() -> Schema:
+            members, required = (self._inputs, self._required) if is_input else (self._outputs, self._always)
+            properties = {member: self._members[member].schema(named, is_input) for member in members}
+            return {"type": "object", "properties": properties, **({"required": required} if required else {})}
+        return named.refer(self.cls, is_input, describe)
+
+    def parts(self) -> list[Shape]:
+        return list(self._members.values())
+
+
+def is_dataclass(value: Any) -> bool:
+    """Spares a module without dataclasses their import."""
+    return hasattr(value, "__dataclass_fields__")
+
+
+def resolve(annotation: Any, namespace: dict[str, Any], local: dict[str, Any] | None = None) -> Any:
+    """One annotation at a time, because another one can name a class that is imported only for type checkers."""
+    holder = type("Holder", (), {"__annotations__": {"value": annotation}})
+    try:
+        return typing.get_type_hints(holder, namespace, local or {}, include_extras=True)["value"]
+    except (NameError, AttributeError, TypeError, SyntaxError):
+        return Unresolved
+
+
+def resolve_member(cls: type, name: str) -> Any:
+    owner = next(base for base in cls.__mro__ if name in getattr(base, "__annotations__", {}))
+    return resolve(owner.__annotations__[name], getattr(sys.modules.get(owner.__module__), "__dict__", {}), {owner.__name__: owner})
+
+
+class Unresolved:
+    """Stands for an annotation that cannot be evaluated."""
+
+
+def alternatives(hint: Any) -> list[Any]:
+    hint = _without_alias(hint)
+    return [one for part in typing.get_args(hint) for one in alternatives(part)] if _is_union(hint) else [hint]
+
+
+def shape_of(hint: Any, known: dict[Any, Shape]) -> Shape:
+    """`known` has the classes that were met before, so that a class can contain itself."""
+    hint = _without_alias(_NONE if hint is None else getattr(hint, "__supertype__", hint))
+    origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
+    if origin is typing.Annotated:
+        shape = shape_of(arguments[0], known)
+        for mark in arguments[1:]:
+            if isinstance(mark, (Field, Argument)):
+                shape = Limited(shape, mark if isinstance(mark, Field) else Field(mark.desc))
+        return shape
+    if getattr(origin, "_name", None) in ("Required", "NotRequired", "ReadOnly"):
+        return shape_of(arguments[0], known)
+    if _is_union(hint):
+        return Either([shape_of(argument, known) for argument in arguments])
+    if origin in _SEQUENCES:
+        return Collection(list, shape_of(arguments[0] if arguments else Any, known))
+    if origin in _MAPPINGS:
+        is_text = not arguments or arguments[0] in (str, Any)
+        return Collection(dict, shape_of(arguments[1] if arguments else Any, known)) if is_text else Opaque(hint, "object")
+    if origin is typing.Literal:
+        return _choice(hint, arguments)
+    return Shape() if hint in (Any, object) else _class_shape(hint, known) if isinstance(origin, type) and origin is hint else Opaque(hint)
+
+
+def _choice(hint: Any, values: abc.Iterable[Any]) -> Shape:
+    pairs = [(plain(value), value) for value in values]
+    return Choice(pairs) if pairs and all(type(sent) in _KINDS for sent, _ in pairs) else Opaque(hint)
+
+
+def _class_shape(cls: type, known: dict[Any, Shape]) -> Shape:
+    if cls in _KINDS:
+        return Scalar(cls)
+    if issubclass(cls, enum.Enum) and not issubclass(cls, enum.Flag):
+        return _choice(cls, cls)
+    if issubclass(cls, (Table, Tables, Findings)):
+        return Opaque(cls, ["array", "object"] if issubclass(cls, Table) else "object")  # A table with a total is an object.
+    if is_dataclass(cls) or (issubclass(cls, dict) and hasattr(cls, "__required_keys__")):
+        try:
+            return known.get(cls) or Record(cls, known)
+        except NameError:  # From Python 3.14, reading the annotations evaluates them.
+            known[cls] = Opaque(Unresolved)
+            return known[cls]
+    return Opaque(cls)
+
+
+def find(shape: Shape, matches: Callable[[Shape], bool]) -> Shape | None:
+    """The first match among the shape and all its parts."""
+    pending = [shape]
+    for one in pending:
+        if matches(one):
+            return one
+        pending.extend(part for part in one.parts() if part not in pending)
+    return None
+
+
+def plain(value: Any) -> Any:
+    """Replaces dataclasses and enums, which the JSON encoder does not know."""
+    if isinstance(value, enum.Enum):
+        return value.value
+    if isinstance(value, (list, tuple)):
+        return [plain(item) for item in value]
+    if isinstance(value, dict):
+        return {key: plain(item) for key, item in value.items()}
+    if is_dataclass(value):
+        import dataclasses
+        return {field.name: plain(getattr(value, field.name)) for field in dataclasses.fields(value)}
+    return value

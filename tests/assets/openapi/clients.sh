@@ -1,0 +1,53 @@
+#!/bin/bash
+# clients.sh MGRP: serves the tutorial's API in each language, and calls it with a client that openapi-typescript generates.
+set -euo pipefail
+mgrp=$(realpath "$1")
+assets=$(dirname "$(realpath "$0")")
+tutorial=$assets/../../../docs/tutorials/build-an-api.md
+work=$(mktemp -d)
+cluster=
+stop() { [ -z "$cluster" ] || { kill "$cluster"; wait "$cluster" || true; cluster=; }; }
+trap 'stop; rm -rf "$work"' EXIT
+cd "$work"
+export MSBUILDDISABLENODEREUSE=1 UseSharedCompilation=false
+
+npm install --prefix . --ignore-scripts --no-audit --no-fund --silent \
+  openapi-typescript@7 openapi-fetch@0.14 typescript@5 ajv@8 @types/node@20
+cp "$assets/client.mts" .
+
+# The tutorial's first code block in a language.
+block() { awk -v fence="\`\`\`$1" 'inside && /^```/ { exit } inside { print } $0 == fence { inside = 1 }' "$tutorial"; }
+ceph() { "$mgrp" ceph --dir "$language/cluster" "$@"; }
+fetch_document() {
+  url=$(ceph mgr services | grep -m 1 -oE 'https://127[0-9.:]+') &&
+    curl --noproxy '*' -skf -u "$admin" -o openapi.json "$url/api/v2/module/quotas/openapi.json"
+}
+
+for language in dotnet python javascript; do
+  module=$language/plugins/quotas
+  mkdir -p "$module"
+  block json | sed "s/\"dotnet\"/\"$language\"/" > "$module/plugin.json"
+  if [ $language = dotnet ]; then
+    block csharp > "$module/QuotasModule.cs"
+    # shellcheck disable=SC2016 # MSBuild expands it.
+    echo '<Project Sdk="Microsoft.NET.Sdk"><Import Project="$(MGRP_SDK)/MgrPlatform.Plugin.props" /></Project>' > "$module/quotas.csproj"
+  else
+    find "$assets/$language" -maxdepth 1 -type f -exec cp {} "$module" \;
+  fi
+
+  "$mgrp" dev --dir "$language/cluster" --plugin-path "$language/plugins" < /dev/null > "$language/log" 2>&1 &
+  cluster=$!
+  grep -q '^READY' <(timeout 180 tail --pid "$cluster" -n +1 -F "$language/log") || { cat "$language/log"; exit 1; }
+  ceph mgr module enable quotas
+  ceph osd pool create red 1
+  admin=ada:$(ceph auth_key_create ada)
+  for _ in $(seq 120); do fetch_document && break; sleep 1; done
+  fetch_document
+  team=red:$(ceph auth_key_create red --module quotas)
+
+  node_modules/.bin/openapi-typescript openapi.json --output api.d.ts
+  node_modules/.bin/tsc --strict --module nodenext --target es2022 --skipLibCheck client.mts
+  echo "$language: $(NODE_TLS_REJECT_UNAUTHORIZED=0 node --no-warnings client.mjs "$url" "$team" "$admin" || echo failed)" | tee result
+  grep -q 'match the document$' result
+  stop
+done
