@@ -107,12 +107,24 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
 
 function Console({ first }: { first?: Session }) {
   const [session, setSession] = useState(first);
+  const [notice, setNotice] = useState('');
   function leave() {
     setKey('');
     setSession(undefined);
   }
-  useEffect(() => events.addEventListener('refused', leave), []);
-  return session ? <Shell session={session} onLeave={leave} /> : <Login onEnter={setSession} />;
+  useEffect(() => {
+    function refuse() {
+      setNotice((shown) => session?.name ? 'Your key is no longer valid. It has expired or was deleted.' : shown);
+      leave();
+    }
+    events.addEventListener('refused', refuse);
+    return () => events.removeEventListener('refused', refuse);
+  }, [session]);
+  function enter(entered: Session) {
+    setNotice('');
+    setSession(entered);
+  }
+  return session ? <Shell session={session} onLeave={leave} /> : <Login notice={notice} onEnter={enter} />;
 }
 
 document.documentElement.dataset.theme = localStorage.getItem('theme') ?? '';

@@ -225,5 +225,8 @@ test('a read-only key sees all pages, on a phone and in the dark, until it is de
   assert.match(await submit(page, 'preview', { inbuf: 'ceph osd pause' }), /Verdict: unsafe/);
   await checkLayout(page, 'preview-dark');
   await dev.ceph('auth_key_delete', 'guest');
-  await page.getByLabel('Key', { exact: true }).waitFor();
+  await see(page, /Your key is no longer valid/);
+  await page.getByLabel('Key', { exact: true }).fill(`team:${await dev.ceph('auth_key_create', 'team', '--admin-of', 'greeter')}`);
+  await page.getByRole('button', { name: 'Log in' }).click();
+  await see(page, /This key is only for the API of module 'greeter'/);
 });

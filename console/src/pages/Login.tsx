@@ -2,8 +2,8 @@ import { useState } from 'preact/hooks';
 import { get, sentence, setKey, type Session } from '../api';
 import { Problem } from '../parts/Notes';
 
-export function Login({ onEnter }: { onEnter: (session: Session) => void }) {
-  const [problem, setProblem] = useState('');
+export function Login({ notice, onEnter }: { notice: string; onEnter: (session: Session) => void }) {
+  const [problem, setProblem] = useState(notice);
   function submit(event: SubmitEvent) {
     event.preventDefault();
     const key = String(new FormData(event.target as HTMLFormElement).get('key')).replace(/\s/g, '');
