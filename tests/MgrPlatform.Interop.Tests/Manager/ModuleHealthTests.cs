@@ -16,17 +16,18 @@ public sealed class ModuleHealthTests
     private const string BadServe = "def serve(self): 1 / 0";
 
     /// <summary>The body of each module's class, and the check that names the module under ceph-mgr.</summary>
+    /// <remarks>ceph-mon splits <c>mgr_initial_modules</c> at underscores too, so the names have none.</remarks>
     private static readonly (string Name, string[] Body, string? Check)[] Faults =
     [
-        ("t_import", ["import a_library_that_is_absent"], Dependency),
-        ("t_syntax", ["def ("], Dependency),
-        ("t_can_run", [CannotRun], Dependency),
-        ("t_can_run_raises", ["can_run = staticmethod(lambda: 1 / 0)"], Dependency),
-        ("t_can_run_constructor", [CannotRun, BadConstructor], Dependency),
-        ("t_can_run_serve", [CannotRun, BadServe], Dependency),
-        ("t_constructor", [BadConstructor], null),
-        ("t_serve", [BadServe], Error),
-        ("t_command", ["COMMANDS = [{'cmd': 'divide', 'desc': 'Fail', 'perm': 'r'}]", "def handle_command(self, *_): 1 / 0"], null),
+        ("badimport", ["import a_library_that_is_absent"], Dependency),
+        ("badsyntax", ["def ("], Dependency),
+        ("unable", [CannotRun], Dependency),
+        ("badcanrun", ["can_run = staticmethod(lambda: 1 / 0)"], Dependency),
+        ("unableconstructor", [CannotRun, BadConstructor], Dependency),
+        ("unableserve", [CannotRun, BadServe], Dependency),
+        ("badconstructor", [BadConstructor], null),
+        ("badserve", [BadServe], Error),
+        ("badcommand", ["COMMANDS = [{'cmd': 'divide', 'desc': 'Fail', 'perm': 'r'}]", "def handle_command(self, *_): 1 / 0"], null),
     ];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -60,7 +61,7 @@ public sealed class ModuleHealthTests
         await FailCommandAsync(cluster);
 
         // ceph-mgr raises no check for a module that it could not construct. A module that is down must not go unnoticed, so mgrp warns.
-        await UntilChecksAsync(cluster, [.. expected, $"t_constructor {Dependency}"]);
+        await UntilChecksAsync(cluster, [.. expected, $"badconstructor {Dependency}"]);
     }
 
     private static void WriteModules(string folder)
