@@ -40,7 +40,6 @@ _PROBES = {
     "zabbix": "zabbix config-show",
 }
 _ACCEPTED = [
-    *differences.between_runs(real_osd=_SIZE.osds),
     Accepted("scrape prometheus", r"^ceph_cluster_osd_blocklist_count (.+)", "It counts the clients that the replaced runs had opened."),
     Accepted("dashboard GET", r"\.active_clients\[dashboard\]", "The dashboard has just connected. `insights` compares the list later."),
     Accepted("orch ", r'File "\S+/(modules|mgr\.y/packages/\w+)/orchestrator/', "A traceback names the module's directory."),
@@ -48,6 +47,7 @@ _ACCEPTED = [
              "A simulated OSD boots again at the start if another process has its port."),
     Accepted("insights|dashboard GET", r"\.feature_map\.client\[#\d+\]\.num = (\d+)",
              "The module `volumes` opens connections on demand, and closes idle ones."),
+    *differences.between_runs(real_osd=_SIZE.osds),  # They come last, because the first entry that matches a line decides.
 ]
 
 
