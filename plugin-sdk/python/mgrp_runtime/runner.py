@@ -347,7 +347,14 @@ class Runner:
 
     def _on_route(self, number: int, params: "Any") -> None:
         key = "%s %s" % (params["method"], params["route"])
-        self._work(self._commands, number, lambda: self._handle("route", key, params))
+        latest_start = time.monotonic() + params.get("start_within_ms", float("inf")) / 1000
+
+        def job() -> "Dict[str, Any]":
+            if time.monotonic() > latest_start:  # Its client may have left or timed out, which only the host knows.
+                return {"status": 503, "body": "", "not_started": True}
+            return self._handle("route", key, params)
+
+        self._work(self._commands, number, job)
 
     def _on_describe_routes(self, number: int, params: "Any") -> None:
         from .routes import describe_routes

@@ -91,7 +91,7 @@ public sealed partial class MessageShape
         ["remote.params"] = ["module", "method", "args", "kwargs", "pickle", "trigger", "schedule", "session"],
         ["remote.result"] = ["pickle", "value"],
         ["render.params"] = ["template", "values"],
-        ["route.result"] = ["status", "headers", "json", "body", "body_base64", "table", "tables", "findings"],
+        ["route.result"] = ["status", "headers", "json", "body", "body_base64", "table", "tables", "findings", "not_started"],
         ["route.result.findings"] = ["items", "headline", "severity", "context", "sections", "summary", "incomplete", "fail_on", "failure"],
         ["route.result.findings.items"] = ["severity", "text", "title", "subject", "evidence", "affects", "advice", "link", "fix", "effect",
             "more", "args"],

@@ -24,9 +24,6 @@ namespace MgrPlatform.Modules.Lifecycle;
 internal sealed class ModuleRun
 #pragma warning restore CA1001
 {
-    // The protocol requires a number. This one exceeds the range of any runner's timer.
-    private const int NoDeadline = int.MaxValue;
-
     // One long call, such as parsing a large JSON text, can keep a Python or JavaScript module from responding to pings. A module
     // therefore gets more time while it runs a command that has no deadline.
     private const int BusyTimeoutFactor = 4;
@@ -46,6 +43,7 @@ internal sealed class ModuleRun
     private readonly StackLog _stackLog;
     private readonly RunnerPings _pings;
     private readonly SemaphoreSlim _permits;
+    private readonly RoutePipeline? _pipeline;
     private readonly ConcurrentDictionary<long, CommandInFlight> _inFlight = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -79,6 +77,7 @@ internal sealed class ModuleRun
         Declarations = declarations;
         Options = new OptionTable(plugin.Name, declarations.Options);
         _permits = new SemaphoreSlim(plugin.Limits.Concurrency);
+        _pipeline = runner.QueuesRoutes ? new RoutePipeline(time) : null;
         Notifications = new NotificationPump(runner, declarations.NotifyTypes, time, OnNotifyFailed);
     }
 
@@ -235,7 +234,15 @@ internal sealed class ModuleRun
         var limit = Limits.CommandDeadline;
         if (_permits.Wait(0, CancellationToken.None))
         {
-            return await SendAsync(request, limit, cancellationToken);
+            return await SendAsync(request, limit, isPipelined: false, cancellationToken);
+        }
+
+        var arrived = _time.GetTimestamp();
+        if (request.Method == "route" && _pipeline?.TryEnter() == true
+            && await SendAsync(request, limit, isPipelined: true, cancellationToken) is var sent
+            && !RoutePipeline.WasReturned(sent.Response))
+        {
+            return sent;
         }
 
         if (Interlocked.Increment(ref _waiting) > _plugin.Limits.QueueLength)
@@ -245,8 +252,9 @@ internal sealed class ModuleRun
                 Errno.TryAgain, $"module '{_plugin.Name}' has {_plugin.Limits.QueueLength} commands queued; try again later");
         }
 
-        var arrived = _time.GetTimestamp();
-        using var timeout = new CancellationTokenSource(limit, _time);
+        TimeSpan Remaining() => limit == Timeout.InfiniteTimeSpan ? limit
+            : TimeSpan.FromTicks(Math.Max(TimeSpan.TicksPerMillisecond, (limit - _time.GetElapsedTime(arrived)).Ticks));
+        using var timeout = new CancellationTokenSource(Remaining(), _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
@@ -271,9 +279,7 @@ internal sealed class ModuleRun
             Interlocked.Decrement(ref _waiting);
         }
 
-        var remaining = limit == Timeout.InfiniteTimeSpan ? limit
-            : TimeSpan.FromTicks(Math.Max(TimeSpan.TicksPerMillisecond, (limit - _time.GetElapsedTime(arrived)).Ticks));
-        return await SendAsync(request, remaining, cancellationToken);
+        return await SendAsync(request, Remaining(), isPipelined: false, cancellationToken);
     }
 
     /// <summary>
@@ -327,7 +333,7 @@ internal sealed class ModuleRun
     public void NoteHostStall() => _pings.RestartWait();
 
     /// <summary>The permit is released only when the module replies, however late that is.</summary>
-    private async Task<JsonElement> HoldPermitAsync(long id, Task<JsonElement> reply)
+    private async Task<JsonElement> HoldPermitAsync(long id, bool isPipelined, Task<JsonElement> reply)
     {
         try
         {
@@ -335,28 +341,45 @@ internal sealed class ModuleRun
         }
         finally
         {
-            _inFlight.TryRemove(id, out _);
+            Finish(id, isPipelined);
+        }
+    }
+
+    private void Finish(long id, bool isPipelined)
+    {
+        _inFlight.TryRemove(id, out _);
+        if (isPipelined)
+        {
+            _pipeline!.Leave();
+        }
+        else
+        {
             _permits.Release();
         }
     }
 
-    private async Task<CallOutcome> SendAsync(QueuedCall request, TimeSpan remaining, CancellationToken cancellationToken)
+    private async Task<CallOutcome> SendAsync(QueuedCall request, TimeSpan remaining, bool isPipelined, CancellationToken cancellationToken)
     {
         var id = Interlocked.Increment(ref _lastCommand);
         var command = new CommandInFlight(request.Name, _time.GetTimestamp());
         _inFlight[id] = command;
-        var call = _runner.Begin(request.Method, writer => Write(writer, request, remaining));
+        var call = _runner.Begin(request.Method, writer => request.WriteParameters(writer, remaining, isPipelined));
         if (call.IsUnsent)
         {
-            _inFlight.TryRemove(id, out _);
-            _permits.Release();
+            Finish(id, isPipelined);
             return CallOutcome.Failed(
                 Errno.TryAgain, $"module '{_plugin.Name}' has exited and is being restarted; try again in a moment");
         }
 
         try
         {
-            var reply = await HoldPermitAsync(id, call.Reply).WaitAsync(remaining, _time, cancellationToken);
+            var reply = await HoldPermitAsync(id, isPipelined, call.Reply).WaitAsync(remaining, _time, cancellationToken);
+            if (isPipelined && RoutePipeline.WasReturned(reply))
+            {
+                return new CallOutcome(reply);
+            }
+
+            (request.Method == "route" ? _pipeline : null)?.NoteResponse();
             _account.CountCall(_time.GetElapsedTime(command.Started));
             _log.UnknownMembers.CheckResult(request.Method, reply);
             return new CallOutcome(reply) { Release = call.ReleaseReply };
@@ -435,13 +458,6 @@ internal sealed class ModuleRun
     {
         Failures.Report(new HandlerName("notification", type), error.Message, error.Traceback);
         Crashed?.Invoke("notify", error.Traceback is { Length: > 0 } trace ? trace : error.Message);
-    }
-
-    private static void Write(Utf8JsonWriter writer, QueuedCall request, TimeSpan remaining)
-    {
-        request.Write(writer);
-        writer.WriteNumber(
-            "deadline_ms", remaining == Timeout.InfiniteTimeSpan ? NoDeadline : (long)Math.Max(1, remaining.TotalMilliseconds));
     }
 
     private CommandResult Read(CommandRequest request, HandlerName handler, JsonElement response)

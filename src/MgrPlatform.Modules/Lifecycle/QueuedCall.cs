@@ -5,8 +5,22 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// <summary>A command or an HTTP request for a run. Both share its queue, its concurrency and its deadline.</summary>
 /// <param name="Method">The method of the runner protocol.</param>
 /// <param name="Name">What messages call it: a command's prefix, or a route's method and path.</param>
-/// <param name="Write">Writes all parameters except <c>deadline_ms</c>.</param>
+/// <param name="Write">Writes all parameters except those about time.</param>
 internal sealed record QueuedCall(string Method, string Name, Action<Utf8JsonWriter> Write)
 {
+    // The protocol requires a number. This one exceeds the range of any runner's timer.
+    private const int NoDeadline = int.MaxValue;
+
     public HandlerName Handler => new(Method, Name);
+
+    public void WriteParameters(Utf8JsonWriter writer, TimeSpan remaining, bool isPipelined)
+    {
+        Write(writer);
+        writer.WriteNumber(
+            "deadline_ms", remaining == Timeout.InfiniteTimeSpan ? NoDeadline : (long)Math.Max(1, remaining.TotalMilliseconds));
+        if (isPipelined)
+        {
+            writer.WriteNumber("start_within_ms", RoutePipeline.StartWithinMs);
+        }
+    }
 }

@@ -55,6 +55,9 @@ public interface IRunner : IAsyncDisposable
     /// </summary>
     RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters);
 
+    /// <summary>It keeps the module's concurrency by itself, and supports <c>start_within_ms</c>.</summary>
+    bool QueuesRoutes => false;
+
     /// <summary>Updates <see cref="Processes"/>, which otherwise lacks those that were started since the last measurement.</summary>
     internal void RefreshProcesses()
     {

@@ -14,6 +14,8 @@ internal sealed class FakeRunner : IRunner
 
     public int? ProcessId => null;
 
+    public bool QueuesRoutes { get; init; }
+
     public RunSampler? Sampler { get; set; }
 
     RunSampler? IRunner.Sampler => Sampler;

@@ -115,6 +115,8 @@ internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles 
         _watch = Task.Run(() => WatchAsync(socket), CancellationToken.None);
     }
 
+    public bool QueuesRoutes => launch.Start.Plugin.Language == PluginLanguage.Python;
+
     public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters)
     {
         RunnerCall Send() => Confinement is { } confinement

@@ -1,0 +1,34 @@
+"""Requests that the host sends before the module is free."""
+
+import os
+import sys
+import unittest
+
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+
+from fake_host import Plugins, RunnerProcess  # noqa: E402
+
+MODULE = """
+from mgr_module import MgrModule
+from mgrp import route
+
+class Module(MgrModule):
+    calls = 0
+
+    @route("POST", "/count")
+    def count(self):
+        self.calls += 1
+        return self.calls
+"""
+
+
+class RouteQueueTests(unittest.TestCase):
+    def test_a_request_that_cannot_start_in_time_does_not_run(self):
+        with RunnerProcess(Plugins(self).write("sample", MODULE)) as runner:
+            runner.initialize()
+            runner.call("start")
+            request = {"method": "POST", "route": "/count", "path": "/count"}
+
+            self.assertTrue(runner.call("route", dict(request, start_within_ms=0))["not_started"])
+            self.assertEqual(runner.call("route", dict(request, start_within_ms=60000))["json"], 1)
+            self.assertEqual(runner.call("route", request)["json"], 2)
