@@ -32,5 +32,6 @@ public sealed class MessageTests
     }
 
     private static JsonElement Send(JsonNode? value) =>
-        JsonElement.Parse(Message.Result(1, new JsonObject { ["value"] = value }).Line.Written.Span).GetProperty("result").GetProperty("value");
+        JsonElement.Parse(Message.Result(1, new JsonObject { ["value"] = value }).Line.Written.Span)
+            .GetProperty("result").GetProperty("value");
 }

@@ -290,7 +290,7 @@ public sealed class AuthorityTests
         await tls.AuthenticateAsClientAsync(new() { TargetHost = name, CertificateChainPolicy = policy, AllowTlsResume = false }, Token);
     }
 
-    private Task AdvanceUntilAsync(Func<bool> condition) => AdvanceUntilAsync(() => Task.FromResult(condition()));
+    private Task<bool> AdvanceUntilAsync(Func<bool> condition) => AdvanceUntilAsync(() => Task.FromResult(condition()));
 
     private Task<bool> AdvanceUntilAsync(Func<Task<bool>> condition) => Eventually.SeeAsync(
         () =>

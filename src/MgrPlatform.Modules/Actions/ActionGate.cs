@@ -5,7 +5,6 @@ using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 

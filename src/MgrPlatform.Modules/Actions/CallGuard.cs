@@ -4,7 +4,6 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;

@@ -9,7 +9,6 @@ using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Guards;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Secrets;

@@ -1,3 +1,4 @@
+using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Declarations;
 
 namespace MgrPlatform.Modules.Routes;
@@ -5,7 +6,7 @@ namespace MgrPlatform.Modules.Routes;
 /// <summary>The URLs at which the module <c>rest</c> serves the routes of other modules.</summary>
 public static class RouteUrls
 {
-    public const string Server = "rest";
+    public const string Server = ApiCaller.Server;
 
     /// <param name="address">The URI that <see cref="Server"/> has announced.</param>
     public static string BaseOf(string address, string module) => $"{address}api/v2/module/{module}/routes";

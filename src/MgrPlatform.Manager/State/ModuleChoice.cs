@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using MgrPlatform.Wire.Maps.Mgr;
 
-namespace MgrPlatform.Manager.Role;
+namespace MgrPlatform.Manager.State;
 
 /// <summary>The modules to run for a map: those that an operator enabled, and those that the release always runs.</summary>
 internal static class ModuleChoice

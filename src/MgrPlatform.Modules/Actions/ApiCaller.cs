@@ -3,7 +3,7 @@ using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using static MgrPlatform.Modules.Basics.CallParameters;
 
-namespace MgrPlatform.Modules.Routes;
+namespace MgrPlatform.Modules.Actions;
 
 /// <summary>The HTTP client for which <c>rest</c> sends a command.</summary>
 /// <param name="Key">The name of its API key.</param>
@@ -12,13 +12,15 @@ internal sealed record ApiCaller(string Identity, string Key)
     /// <summary>The member of the command that names the client. The host removes it from the commands of all modules.</summary>
     public const string Member = "mgrp_caller";
 
+    public const string Server = "rest";
+
     /// <summary>The client in the action log and the audit log.</summary>
     public string Name => Key == Identity ? $"{Identity} (API key)" : $"{Identity} (API key {Key})";
 
     /// <summary>
     /// Whether the module is <c>rest</c> as it is shipped. The name is not enough, because a package or a plugin directory can replace it.
     /// </summary>
-    public static bool IsServer(Plugin plugin) => plugin is { Name: RouteUrls.Server, IsBundled: true };
+    public static bool IsServer(Plugin plugin) => plugin is { Name: Server, IsBundled: true };
 
     /// <param name="parameters">The parameters of the sender's call.</param>
     /// <returns>Null if the call names no client, or if its sender may not name one.</returns>
