@@ -136,7 +136,7 @@ def main() -> int:
                 server = install(hosts, language, url)
                 for request in arguments.requests:
                     compare(f"{language}, {request}", (server, kestrel), request, keys, arguments)
-            checks = ", ".join(code for code in cluster.admin.query("health")["checks"] if "MODULE" in code)
+            checks = ", ".join(code for code in cluster.admin.query("health")["checks"] if code.startswith("MGR_MODULE"))
             print(f"health checks about modules: {checks or 'none'}; load average {os.getloadavg()[0]:.1f}")
         finally:
             hosts.daemons.close()
