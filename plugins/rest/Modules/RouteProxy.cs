@@ -23,6 +23,9 @@ internal sealed partial class RouteProxy(ModuleHost host)
     private const int MaxBytesBeingSent = 512 << 20;
     private const int SmallBody = 64 << 10;
 
+    // Each chunk costs two switches between threads, and one copy of it stays in memory while its client reads.
+    private const int ChunkBytes = 256 << 10;
+
     // "", "api", "v2", "module", NAME and "routes".
     private const int RootSegments = 6;
 
@@ -137,10 +140,10 @@ internal sealed partial class RouteProxy(ModuleHost host)
                 context.Response.ContentLength = length;
 
                 // Write in chunks. Otherwise the server would copy the whole body into its own buffers.
-                for (var start = 0; start < length; start += SmallBody)
+                for (var start = 0; start < length; start += ChunkBytes)
                 {
                     await context.Response.Body.WriteAsync(
-                        result.Body.AsMemory(start, Math.Min(SmallBody, length - start)), context.RequestAborted);
+                        result.Body.AsMemory(start, Math.Min(ChunkBytes, length - start)), context.RequestAborted);
                 }
             }
 
