@@ -188,7 +188,7 @@ public sealed class RouteDescriptionTests
         public bool IsLarge => Gib > 5;
     }
 
-    public class Described : MgrModule
+    internal class Described : MgrModule
     {
         private static readonly Share Root = new("root", Tier.Hot, [], null, double.NaN, [], TimeSpan.Zero, Tier.Hot, 0);
 
@@ -239,7 +239,7 @@ public sealed class RouteDescriptionTests
         }
     }
 
-    public sealed class Configured : Described
+    internal sealed class Configured : Described
     {
         public static void ConfigureServices(IServiceCollection services) => services.ConfigureHttpJsonOptions(
             static json => json.SerializerOptions.NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals);

@@ -51,7 +51,7 @@ public sealed class ServiceMetricTests
 
     public sealed record Metered(IMeterFactory Meters);
 
-    public sealed class Exporting(Prober prober) : MgrModule
+    internal sealed class Exporting(Prober prober) : MgrModule
     {
         public static void ConfigureServices(IServiceCollection services) => services.AddSingleton<Budgets>().AddTransient<Prober>();
 
@@ -63,7 +63,7 @@ public sealed class ServiceMetricTests
         }
     }
 
-    public sealed class Losing : MgrModule
+    internal sealed class Losing : MgrModule
     {
         public Shared Shared { get; } = new();
 
