@@ -49,6 +49,7 @@ internal sealed class ModuleRun
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private volatile HungCommand? _abandoned;
+    private volatile TaskCompletionSource? _drainInterrupted;
     private long _lastCommand;
     private int _enteredCalls;
     private int _waiting;
@@ -153,7 +154,14 @@ internal sealed class ModuleRun
     public bool IsHungCallAbandoned => _abandoned is { } call && call.Started == OldestCall?.Started;
 
     /// <inheritdoc cref="IsHungCallAbandoned"/>
-    public void AbandonHungCall() => _abandoned = Hung;
+    public void AbandonHungCall()
+    {
+        _abandoned = Hung;
+        if (IsHungCallAbandoned && InFlight == 1)
+        {
+            _drainInterrupted?.TrySetResult();
+        }
+    }
 
     /// <summary>Returns a token source that is cancelled when a call that starts now passes its deadline.</summary>
     public CancellationTokenSource StartDeadline() => new(Limits.CommandDeadline, _time);
@@ -199,7 +207,7 @@ internal sealed class ModuleRun
     }
 
     /// <summary>Rejects new calls and waits for those in progress to finish.</summary>
-    /// <returns>False when the time ran out.</returns>
+    /// <returns>False when the time ran out, or when the only call was abandoned meanwhile.</returns>
     public async Task<bool> DrainAsync(TimeSpan timeout)
     {
         lock (_gate)
@@ -211,7 +219,8 @@ internal sealed class ModuleRun
             }
         }
 
-        await Task.WhenAny(_drained.Task, _runner.Ended, Task.Delay(timeout, _time));
+        var interrupted = _drainInterrupted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await Task.WhenAny(_drained.Task, _runner.Ended, interrupted.Task, Task.Delay(timeout, _time));
         return _drained.Task.IsCompleted || _runner.Ended.IsCompleted;
     }
 
@@ -407,20 +416,12 @@ internal sealed class ModuleRun
         }
         catch (RpcException)
         {
-            var reason = Interruption ?? await ExplainExitAsync();
+            var reason = Interruption ?? await RunnerExit.ExplainAsync(_runner, _time);
             Failures.Report(request.Handler, reason);
             return CallOutcome.Failed(
                 Errno.InputOutput,
                 $"module '{_plugin.Name}' exited while running '{request.Name}': {reason}; the command may have been partly applied");
         }
-    }
-
-    /// <summary>The connection closes a moment before the exit status of the process is known.</summary>
-    private async Task<string> ExplainExitAsync()
-    {
-        Task wait = _runner.Ended.WaitAsync(TimeSpan.FromSeconds(3), _time, CancellationToken.None);
-        await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return _runner.Ended.IsCompletedSuccessfully ? ModuleText.OneLine(await _runner.Ended) : "it exited";
     }
 
     /// <summary>

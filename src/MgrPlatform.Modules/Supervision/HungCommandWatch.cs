@@ -75,7 +75,7 @@ internal sealed class HungCommandWatch(HostEnvironment env, ModuleDirectory modu
                 return null;
             }
 
-            agent.Account.SetLastError($"command '{name}' hangs", env.Time.GetUtcNow());
+            agent.Account.SetLastError($"command '{name}' was reported as hung", env.Time.GetUtcNow());
             run.LogStacks($"command '{name}' hangs");
         }
 

@@ -59,7 +59,7 @@ public sealed class HungCommandTests
             + "'ceph module profile shares stacks' shows where it hangs";
         Assert.Equal((HealthSeverity.Warning, $"Module {Text}"), (check.Severity, check.Summary));
         Assert.Equal((-Errno.TimedOut, $"the wait timed out: module {Text}"), (wait.Code, wait.Status));
-        Assert.Equal("command 'shares create' hangs", test.Module("shares").LastError);
+        Assert.Equal("command 'shares create' was reported as hung", test.Module("shares").LastError);
 
         await test.Backend.SetOptionAsync("mgr/shares/finish", "yes", Token);
         Assert.All(await Task.WhenAll([hung, .. others]), static result => Assert.True(result.IsSuccess, result.Status));
@@ -82,17 +82,19 @@ public sealed class HungCommandTests
         Assert.Equal("none\n", (await test.CallAsync("shares ls")).OutputText);
     }
 
-    [Fact]
-    public async Task A_command_that_hangs_during_a_reload_is_reported_and_only_another_reload_aborts_it()
+    [Theory]
+    [InlineData(0.1)]
+    [InlineData(600)]
+    public async Task A_command_that_hangs_during_a_reload_is_reported_and_only_another_reload_aborts_it(double drainSeconds)
     {
-        await using var test = await StartAsync();
+        await using var test = await StartAsync(drainSeconds: drainSeconds);
         var hung = await BeginAsync(test, "shares create");
         Assert.Null(await test.Host.ReloadAsync("shares", Token));
         var held = test.CallAsync("shares ls");
 
         Assert.Contains("2 callers are waiting", (await UntilRaisedAsync(test)).Summary, StringComparison.Ordinal);
         await WatchAsync(Timeout, () => Assert.False(hung.IsCompleted));
-        Assert.Null(await test.Host.ReloadAsync("shares", Token));
+        Assert.Null(await test.Host.ReloadAsync("shares", Token).WaitAsync(Eventually.Limit, Token));
 
         Assert.Equal(-Errno.InputOutput, (await hung).Code);
         Assert.Equal("none\n", (await held).OutputText);
@@ -128,7 +130,7 @@ public sealed class HungCommandTests
         Assert.True((await call).IsSuccess);
     }
 
-    private static async Task<TestModuleHost> StartAsync(string deadline = "0")
+    private static async Task<TestModuleHost> StartAsync(string deadline = "0", double drainSeconds = 0.1)
     {
         var test = await TestModuleHost.StartAsync(
             (plugins, backend) =>
@@ -138,7 +140,7 @@ public sealed class HungCommandTests
                 _ = backend.SetOptionAsync("mgr/shares/command_deadline_s", deadline, Token);
                 backend.Enable("shares");
             },
-            static options => options with { HungTimeout = Timeout, DrainTimeout = Timeout / 10 });
+            options => options with { HungTimeout = Timeout, DrainTimeout = TimeSpan.FromSeconds(drainSeconds) });
         await test.UntilRunningAsync("shares");
         return test;
     }
