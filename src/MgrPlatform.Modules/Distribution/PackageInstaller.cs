@@ -194,7 +194,9 @@ internal sealed class PackageInstaller(
         if (installed == contents.Version)
         {
             return old.Watch is null && changes.IsRepack(contents, sha256, old.Current) ? null : new CommandException(
-                Errno.Exists, $"a different package of {module} {installed} is already installed; raise the version in its manifest");
+                Errno.Exists,
+                $"a different package of {module} {installed} is already installed; raise the version in its manifest, "
+                    + "or with --version when you pack it");
         }
 
         if (!order.IsUpgrade)

@@ -46,7 +46,8 @@ internal sealed class PackageReviewer(
         // Those of cephadm include an SSH key for every host.
         if (replacesCephs && isNewCode && !trust.IsBundled(sha256))
         {
-            grantReason ??= $"would replace Ceph's module {module}, and get its options and stored keys";
+            var exposure = grantReason is null ? "" : $", and it {grantReason}";
+            grantReason = $"would replace Ceph's module {module} and get its options and stored keys{exposure}";
         }
 
         using var package = PackageReader.Open(cache.ArchiveOf(sha256));

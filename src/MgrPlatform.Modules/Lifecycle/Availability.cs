@@ -52,8 +52,9 @@ public sealed record Availability(AvailabilityKind Kind, string Explanation, Cod
     {
         var name = agent.Name;
         var because = ModuleAgent.Because(cause);
+        var original = agent.Plugin is { HasCephLifeCycle: true } ? $"; 'ceph module remove {name}' removes this copy" : "";
         var fix = agent.Source.IsPackage
-            ? $"fix the cause and run 'ceph module reload {name}', or install another version"
+            ? $"fix the cause and run 'ceph module reload {name}', or install another version{original}"
             : $"fix the cause and run 'ceph module reload {name}'";
         return kind switch
         {
