@@ -187,7 +187,7 @@ public sealed partial class RestModule : ServerModule
     {
         _problem = "";
         await KeepPortAsync(settings, port, cancellationToken);
-        await Host.Health.SetAsync(AuthCheck(address), cancellationToken);
+        await Host.Health.SetAsync([.. AuthCheck(address), .. NamesCheck()], cancellationToken);
         await AnnounceAsync(settings.Uri(port), cancellationToken);
         Log.LogInformation("Listening on {Uri}", settings.Uri(port));
     }
@@ -228,7 +228,7 @@ public sealed partial class RestModule : ServerModule
             }
 
             await FollowAuthOptionAsync(cancellationToken);
-            await Host.Health.SetAsync(AuthCheck(address), cancellationToken);
+            await Host.Health.SetAsync([.. AuthCheck(address), .. NamesCheck()], cancellationToken);
             await AnnounceAsync(settings.Uri(port), cancellationToken);
         }
     }
@@ -241,6 +241,9 @@ public sealed partial class RestModule : ServerModule
             Log.LogWarning("mgr/rest/enable_auth is false, but API keys are still required; run 'ceph enable_auth false' to disable them");
         }
     }
+
+    private IEnumerable<ModuleHealthCheck> NamesCheck() =>
+        Names().Problems is [var first, ..] ? [new ModuleHealthCheck("REST_OPTION_IGNORED", first)] : [];
 
     private IEnumerable<ModuleHealthCheck> AuthCheck(IPAddress address) =>
         Auth.IsEnabled || IPAddress.IsLoopback(address)

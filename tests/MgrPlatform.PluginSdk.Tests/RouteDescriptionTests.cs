@@ -109,7 +109,7 @@ public sealed class RouteDescriptionTests
         AssertJson(
             """
             {"type": "object", "properties": {
-              "name": {"type": "string", "pattern": "^(?:[a-z]+)$", "maxLength": 8},
+              "name": {"type": "string", "pattern": "^(?:[a-z]+)?$", "maxLength": 8},
               "gib": {"type": "integer", "format": "int32", "exclusiveMinimum": 0, "maximum": 10},
               "hosts": {"type": ["array", "null"], "items": {"type": "string"}, "minItems": 1}},
              "required": ["name", "gib"], "additionalProperties": false}

@@ -60,6 +60,7 @@ public sealed class AuthorityTests
         await rest.Host.SetOptionAsync("public_url", "https://ada:secret@ceph.example.com");
         await rest.Host.UntilAsync(host => host.PublishedUri == own);
         AssertLogged(rest, "mgr/rest/public_url is ignored");
+        Assert.StartsWith("mgr/rest/public_url is ignored", rest.Host.Health["REST_OPTION_IGNORED"].Summary, StringComparison.Ordinal);
         Assert.DoesNotContain(rest.Host.Log, static line => line.Message.Contains("secret", StringComparison.Ordinal));
     }
 

@@ -69,6 +69,9 @@ public sealed class IdentityTests
 
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(client, Route));
         Assert.True((bool)JsonNode.Parse((await rest.Host.CommandAsync("auth_key_list")).Output)!["red"]!["expired"]!);
+        using var repeated = await client.GetAsync(new Uri(Route, UriKind.Relative), TestContext.Current.CancellationToken);
+        var problem = await repeated.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+        Assert.Contains("expired at 20", problem, StringComparison.Ordinal);
     }
 
     /// <summary>Version 0.10.0 knows no identity and no administrator of a module, and only its keys for a module expire.</summary>

@@ -17,6 +17,7 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
     // Verifying costs milliseconds, so a verified key is recognized by its mark while its record stays the same.
     private readonly ConcurrentDictionary<KeyMark, Caller> _verified = new();
     private readonly ConcurrentDictionary<string, KeyThrottle> _throttles = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (KeyMark Mark, DateTimeOffset? At)> _expired = new(StringComparer.Ordinal);
 
     public static bool IsName(string name) => name.Length is > 0 and <= MaxNameLength
         && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' or '@');
@@ -82,11 +83,16 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
         }
 
         _throttles.TryRemove(name, out _);
+        _expired.TryRemove(name, out _);
         return true;
     }
 
     /// <summary>The caller, if the key with this mark has been verified before and is still valid. Every request calls it.</summary>
     public Caller? FindVerified(KeyMark mark) => _verified.TryGetValue(mark, out var caller) && caller.IsValid() ? caller : null;
+
+    /// <summary>When the key expired, if <see cref="Verify"/> has refused it only for that. A wrong key learns nothing.</summary>
+    public DateTimeOffset? FindExpiry(string name, KeyMark mark) =>
+        _expired.TryGetValue(name, out var expired) && expired.Mark == mark ? expired.At : null;
 
     /// <summary>The caller, or null if the key is wrong or has expired. An unknown name takes as long as a wrong key.</summary>
     public Caller? Verify(string name, string key, KeyMark mark)
@@ -100,6 +106,12 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
         }
 
         var grant = stored.Grant;
+        if (grant.HasExpired(time))
+        {
+            _expired[name] = (mark, grant.Expires);
+            return null;
+        }
+
         object? unchangedIn = null;
         bool IsValid()
         {

@@ -121,9 +121,12 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         }
 
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
+        ProblemException Refusal() => Unauthorized(
+            context,
+            (keys.FindExpiry(name, mark) is { } expiry ? $"Key '{name}' expired at {KeyRecord.Stamp(expiry)}. " : "") + KeyAdvice(context));
         if (failures.HasFailed(address, mark))
         {
-            throw Unauthorized(context, KeyAdvice(context));
+            throw Refusal();
         }
 
         if (failures.Wait(address, name) is { } wait)
@@ -139,6 +142,6 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         }
 
         failures.Failed(address, name, mark);
-        throw Unauthorized(context, KeyAdvice(context));
+        throw Refusal();
     }
 }

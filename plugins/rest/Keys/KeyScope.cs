@@ -77,7 +77,8 @@ internal sealed partial record KeyScope(string Module, string PathPrefix, bool I
 
         if (!modules.EnumerateArray().Any(module => module.Text("name") == Module))
         {
-            throw Invalid($"there is no module '{Module}'; 'ceph module ls' lists the modules. For a read-only key, write --read-only");
+            var advice = IsAdmin ? "" : ". For a read-only key, write --read-only";
+            throw Invalid($"there is no module '{Module}'; 'ceph module ls' lists the modules{advice}");
         }
     }
 

@@ -32,7 +32,8 @@ internal static class Constraints
                     SetBound(schema, range.MaximumIsExclusive ? "exclusiveMaximum" : "maximum", range.Maximum);
                     break;
                 case (RegularExpressionAttribute expression, "string"):
-                    schema["pattern"] = $"^(?:{expression.Pattern})$"; // The attribute matches the whole text, and the keyword a part.
+                    // The attribute matches the whole text, and the keyword a part. It also accepts an empty text.
+                    schema["pattern"] = $"^(?:{expression.Pattern})?$";
                     break;
                 case (AllowedValuesAttribute allowed, "string" or "integer" or "enum"):
                     schema["enum"] = new JsonArray([.. allowed.Values.Select(ScalarJson.From).Where(static value => value is not null)]);
