@@ -14,6 +14,14 @@ public sealed class ModuleHealthTests
     private const string CannotRun = "can_run = staticmethod(lambda: (False, 'no transport'))";
     private const string BadConstructor = "def __init__(self, *arguments): 1 / 0";
     private const string BadServe = "def serve(self): 1 / 0";
+    private const string Divide = "COMMANDS = [{'cmd': 'divide', 'desc': 'Fail', 'perm': 'r'}]";
+
+    /// <summary>In 20.2, a module that handles commands needs a registry of its own.</summary>
+    private static readonly string[] Registry =
+    [
+        "import mgr_module as base",
+        "if hasattr(base, 'CLICommandBase'): CLICommand = base.CLICommandBase.make_registry_subtype('Faulty')",
+    ];
 
     /// <summary>The body of each module's class, and the check that names the module under ceph-mgr.</summary>
     /// <remarks>ceph-mon splits <c>mgr_initial_modules</c> at underscores too, so the names have none.</remarks>
@@ -27,7 +35,7 @@ public sealed class ModuleHealthTests
         ("unableserve", [CannotRun, BadServe], Dependency),
         ("badconstructor", [BadConstructor], null),
         ("badserve", [BadServe], Error),
-        ("badcommand", ["COMMANDS = [{'cmd': 'divide', 'desc': 'Fail', 'perm': 'r'}]", "def handle_command(self, *_): 1 / 0"], null),
+        ("badcommand", [.. Registry, Divide, "def handle_command(self, *_): 1 / 0"], null),
     ];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
