@@ -137,9 +137,10 @@ function compileParameters(schema) {
 
 /**
  * @param {RouteSchema} schema
+ * @param {string} route The method and the path.
  * @returns {(request: {params: Record<string, string>, query: URLSearchParams, json(): unknown}) => string | undefined}
  */
-function compileRequest(schema) {
+function compileRequest(schema, route) {
   const unknown = Object.keys(schema).find((name) => !['params', 'query', 'body', 'responses'].includes(name));
   if (!isObject(schema) || unknown !== undefined) {
     throw new TypeError('it must be an object with only "params", "query", "body" and "responses"');
@@ -148,6 +149,10 @@ function compileRequest(schema) {
     throw new TypeError('"responses" must have a JSON Schema or null for each status');
   }
   const params = schema.params && compileParameters(schema.params);
+  const absent = Object.keys(schema.params?.properties ?? {}).find((name) => !route.includes(`{${name}}`));
+  if (absent !== undefined) {
+    throw new TypeError(`"params" has '${absent}', but the path has no {${absent}}`);
+  }
   const query = schema.query && compileParameters(schema.query);
   const body = schema.body && compile(schema.body);
   return (request) =>

@@ -59,7 +59,7 @@ function withSchema(handler, schema, key) {
   }
   let check;
   try {
-    check = require('./route-schema.js').compileRequest(schema);
+    check = require('./route-schema.js').compileRequest(schema, key);
   } catch (error) {
     throw new TypeError(`route "${key}": its schema is invalid: ${/** @type {Error} */ (error).message}`, { cause: error });
   }

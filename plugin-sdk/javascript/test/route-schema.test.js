@@ -47,6 +47,7 @@ test('A schema that would not be enforced fails the load', () => {
   assert.throws(() => declare({ body: { uniqueItems: true } }), /PUT \/shares\/\{id\}.*"uniqueItems" cannot be checked/);
   assert.throws(() => declare({ body: { type: 'int' } }), /"int" is not a type/);
   assert.throws(() => declare({ query: { dry: { type: 'boolean' } } }), /with "properties"/);
+  assert.throws(() => declare({ params: { properties: { name: {} } } }), /"params" has 'name', but the path has no \{name\}/);
   assert.throws(() => declare({ querystring: {} }), /only "params", "query", "body" and "responses"/);
 });
 

@@ -10,8 +10,8 @@ import typing
 from typing import Any, Callable, Mapping
 
 from .argtypes import signature_of
-from .shapes import (Choice, Collection, Either, Field, InvalidRequest, Named, Opaque, Record, Scalar, Schema, Shape, Unresolved,
-                     alternatives, find, is_dataclass, plain, resolve, shape_of)
+from .shapes import (Choice, Collection, Either, Field, InvalidRequest, Limited, Named, Opaque, Record, Scalar, Schema, Shape,
+                     Unresolved, alternatives, find, is_dataclass, plain, resolve, shape_of)
 
 _ANY_MEDIA = "*/*"
 _JSON = "application/json"
@@ -34,6 +34,10 @@ def _is_request(annotation: Any, hint: Any) -> bool:
 
 def _has_field(hint: Any) -> bool:
     return isinstance(hint, Field) or any(_has_field(part) for part in typing.get_args(hint))
+
+
+def _has_useless_limit(shape: Shape) -> bool:
+    return isinstance(shape, Limited) and shape.find_useless_limit() is not None
 
 
 class _Input:
@@ -97,6 +101,14 @@ class RouteSignature:
         for parameter in parameters[self._request_is_first:]:
             if parameter.kind not in (parameter.VAR_POSITIONAL, parameter.VAR_KEYWORD):
                 self._add(parameter, path, needs_field)
+        placeholders = re.findall(r"\{(.*?)\}", path)
+        first = parameters[0] if self._request_is_first else None
+        self.mistaken_for_request = first.name if first and first.annotation is first.empty and first.name in placeholders else None
+        """A parameter that has the name of a placeholder, but gets the request."""
+        unused = [name for name in placeholders if all(bound.name != name for bound in self._inputs)]
+        required = [bound.name for bound in self._inputs if bound.place == "query" and bound.is_required]
+        if unused and required and not (first or self._request_name or self.problem):
+            self.problem = "no parameter gets {%s} of the path, and '%s' is not in the path; use one name" % (unused[0], required[0])
 
     def _takes_request(self, first: inspect.Parameter) -> bool:
         """False if the parameter is an argument of a command, where a request would count as a flag that is set."""
@@ -110,6 +122,9 @@ class RouteSignature:
 
     def _add(self, parameter: inspect.Parameter, path: str, needs_field: bool) -> None:
         hint = self._hint(parameter.annotation)
+        if isinstance(parameter.default, Field):
+            self.problem = "'%s' has a Field as its default; write %s: Annotated[TYPE, Field(...)]" % (parameter.name, parameter.name)
+            return
         # Without a Field, a default can be a switch that the author never meant to offer to clients.
         if (needs_field or parameter.default is not parameter.empty) and not _has_field(hint):
             self.unbound += [] if needs_field else [parameter.name]
@@ -124,6 +139,8 @@ class RouteSignature:
             kind = "an annotation that cannot be evaluated" if opaque.hint is Unresolved else "the type %s" % opaque.hint
             self.problem = "'%s' has %s; use str, int, float, bool, Literal, Enum, list, dict, TypedDict or a dataclass" % (
                 parameter.name, kind)
+        elif isinstance(limited := find(bound.shape, _has_useless_limit), Limited):
+            self.problem = "'%s' has a Field whose %s does not apply to its type" % (parameter.name, limited.find_useless_limit())
         elif bound.place == "body" and any(other.place == "body" for other in self._inputs):
             self.problem = "'%s' would be a second body; combine them in one dataclass" % parameter.name
         else:

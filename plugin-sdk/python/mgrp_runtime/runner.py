@@ -349,10 +349,15 @@ class Runner:
         key = "%s %s" % (params["method"], params["route"])
         latest_start = time.monotonic() + params.get("start_within_ms", float("inf")) / 1000
 
-        def job() -> "Dict[str, Any]":
+        def job() -> "Any":
             if time.monotonic() > latest_start:  # Its client may have left or timed out, which only the host knows.
                 return {"status": 503, "body": "", "not_started": True}
-            return self._handle("route", key, params)
+            response = self._handle("route", key, params)
+            try:
+                return encode(response)
+            except TypeError:  # It may have a dataclass or an enum that no annotation has announced.
+                from .shapes import plain
+                return encode(plain(response))
 
         self._work(self._commands, number, job)
 

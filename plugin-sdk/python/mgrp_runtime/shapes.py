@@ -207,6 +207,14 @@ class Limited(Shape):
         self._shape = shape
         self._field = field
 
+    def find_useless_limit(self) -> str | None:
+        """The name of a limit that does not apply to the type."""
+        inner = self._shape.inner()
+        if not isinstance(inner, (Scalar, Collection)):
+            return None
+        kinds = {"minimum": (int, float), "maximum": (int, float), "min_length": (str, list), "max_length": (str, list), "pattern": (str,)}
+        return next((name for name, fitting in kinds.items() if getattr(self._field, name) is not None and inner.kind not in fitting), None)
+
     def read(self, value: Any, path: str) -> Any:
         result = self._shape.read(value, path)
         self._field._check(value, path)
