@@ -33,9 +33,9 @@ class NoticeTests(CommandTests):
 
     def generate(self, exit_code: int, *options: str) -> str:
         self.write('assets.json', json.dumps({
-            'targets': {'net10.0': self.packages},
+            'targets': {'net11.0': self.packages},
             'packageFolders': {'nuget': {}},
-            'project': {'frameworks': {'net10.0': {'downloadDependencies': self.downloads}}},
+            'project': {'frameworks': {'net11.0': {'downloadDependencies': self.downloads}}},
         }))
         return self.python(exit_code, ROOT / 'packaging/notices/notice.py', 'NOTICE', '--spdx', 'spdx', '--nuget', 'assets.json', *options)
 

@@ -11,7 +11,7 @@ runs:
         apt-get install -y -q --no-install-recommends bzip2 jq libicu72 procps python3 sudo zstd
     - uses: actions/setup-dotnet@v5
       with:
-        dotnet-version: 10.0.x
+        dotnet-version: 11.0.x
     - uses: actions/setup-node@v5
       with:
         node-version: 20

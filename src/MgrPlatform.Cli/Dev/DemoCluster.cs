@@ -76,7 +76,7 @@ internal sealed class DemoCluster(string directory, DevTerminal terminal)
         _hasDotNetSdk = HasDotNetSdk();
         if (!_hasDotNetSdk)
         {
-            terminal.Print("The C# module needs the .NET 10 SDK, which is not in PATH.");
+            terminal.Print("The C# module needs the .NET 11 SDK, which is not in PATH.");
         }
     }
 

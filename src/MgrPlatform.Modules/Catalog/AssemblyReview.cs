@@ -21,7 +21,7 @@ internal sealed class AssemblyReview
         var review = new AssemblyReview();
         review.Warnings.AddRange(new MisplacedAttributes(metadata).Find().Take(MaxMessages).Select(ModuleText.OneLine));
 
-        // .NET 10 generates the code for a List<T> in an assembly that cannot refer to an unloadable T.
+        // .NET generates the code for a List<T> in an assembly that cannot refer to an unloadable T.
         if (manifest is { IsShared: true } or { IsInHost: true } && metadata.References.Contains("System.Xml.Serialization.XmlSerializer"))
         {
             review.Notes.Add("with shared or host isolation, XmlSerializer fails for a List<T> of the module's own type; "

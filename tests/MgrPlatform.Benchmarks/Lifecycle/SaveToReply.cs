@@ -69,7 +69,7 @@ internal sealed class SaveToReply : IBenchmark
         File.WriteAllText(Path.Combine(folder, "Program.cs"), ConsoleProgram);
         File.WriteAllText(Path.Combine(folder, "app.csproj"), """
             <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+              <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework></PropertyGroup>
             </Project>
             """);
         var watch = new ProcessStartInfo("dotnet", ["watch", "--non-interactive", .. flags]) { WorkingDirectory = folder };

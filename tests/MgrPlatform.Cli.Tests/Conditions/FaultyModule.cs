@@ -66,7 +66,7 @@ internal sealed class FaultyModule(ModuleHosts hosts, string host, string name)
     {
         Write($"{name}.csproj", $"""
             <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+              <PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup>
               <ItemGroup><Reference Include="{sdk}" Private="false" /></ItemGroup>
               <Target Name="Wait" BeforeTargets="CoreCompile"><Exec Command="until test -e {FixedFile}; do sleep 0.1; done" /></Target>
             </Project>

@@ -61,7 +61,7 @@ internal sealed class EditedProject(string plugins)
         ["toggle implicit import"] = () => Toggle("library/Directory.Build.targets", Properties()),
         ["library project"] = () => Write("library/library.csproj", $"""
             <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+              <PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup>
               <ItemGroup>
                 <AssemblyMetadata Include="{Next()}" />
                 <EmbeddedResource Include="embedded/*.txt" />

@@ -12,10 +12,10 @@ public sealed class FrameworkUpgradeTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("System.Text.Json", "11.0.0.0", true)]
-    [InlineData("Microsoft.Extensions.Logging.Abstractions", "11.0.0.0", true)]
-    [InlineData("Microsoft.Extensions.Logging.Abstractions", "10.0.0.0", false)]
-    [InlineData("Microsoft.Data.Sqlite", "11.0.0.0", false)]
+    [InlineData("System.Text.Json", "12.0.0.0", true)]
+    [InlineData("Microsoft.Extensions.Logging.Abstractions", "12.0.0.0", true)]
+    [InlineData("Microsoft.Extensions.Logging.Abstractions", "11.0.0.0", false)]
+    [InlineData("Microsoft.Data.Sqlite", "12.0.0.0", false)]
     public void Only_a_newer_framework_assembly_replaces_the_frameworks_copy(string name, string version, bool replaces)
     {
         Write("child", name, version);
@@ -29,11 +29,11 @@ public sealed class FrameworkUpgradeTests : IDisposable
     [InlineData("host")]
     public void A_conflict_names_the_projects_own_package_and_the_version_to_use(string isolation)
     {
-        Write(isolation, "System.Text.Json", "11.0.0.0");
+        Write(isolation, "System.Text.Json", "12.0.0.0");
 
         var conflict = FrameworkUpgrades.FindConflict(PluginCatalog.Read(_folder.At("m")), _folder.At("m/m.dll"));
 
-        Assert.Matches($"{isolation}. does not allow Client 3.0.0, because System.Text.Json 11.0 .* Use version 10.0.x ", conflict);
+        Assert.Matches($"{isolation}. does not allow Client 3.0.0, because System.Text.Json 12.0 .* Use version 11.0.x ", conflict);
     }
 
     [Theory]
@@ -59,8 +59,8 @@ public sealed class FrameworkUpgradeTests : IDisposable
                 "t": {
                   "m/1.0.0": { "dependencies": { "Client": "3.0.0", "Other": "1.0.0" }, "runtime": { "m.dll": { } } },
                   "Other/1.0.0": { },
-                  "Client/3.0.0": { "dependencies": { "{{name}}": "11.0.1" } },
-                  "{{name}}/11.0.1": { "runtime": { "lib/net10.0/{{name}}.dll": { "assemblyVersion": "{{version}}" } } }
+                  "Client/3.0.0": { "dependencies": { "{{name}}": "12.0.1" } },
+                  "{{name}}/12.0.1": { "runtime": { "lib/net11.0/{{name}}.dll": { "assemblyVersion": "{{version}}" } } }
                 }
               }
             }

@@ -14,7 +14,7 @@ public sealed partial class SourceBuildTests
     private const string Rethrow = "try { Console.Out.Flush(); } catch (Exception error) { throw error; }";
 
     private const string LibraryProject =
-        """<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup></Project>""";
+        """<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup></Project>""";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

@@ -13,7 +13,7 @@ def compile_hook(output: Path) -> None:
     """Calls the compiler directly, because a project would need a restore."""
     root = Path(shutil.which('dotnet') or sys.exit('dotnet is not in PATH')).resolve().parent
     compiler = max(root.glob('sdk/10.*/Roslyn/bincore/csc.dll'))
-    framework = max(root.glob('packs/Microsoft.NETCore.App.Ref/10.*/ref/net10.0'))
+    framework = max(root.glob('packs/Microsoft.NETCore.App.Ref/11.*/ref/net11.0'))
     references = [f'-r:{framework}/System.{name}.dll' for name in ('Runtime', 'Console', 'Threading')]
     options = ['-nologo', '-nullable:enable', '-target:library', f'-out:{output}']
     subprocess.run(['dotnet', str(compiler), *options, *references, str(PROBES / 'StartupHook.cs')], check=True)

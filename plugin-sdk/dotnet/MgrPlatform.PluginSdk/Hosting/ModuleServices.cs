@@ -97,7 +97,12 @@ internal sealed class ModuleServices : IAsyncDisposable
     {
         try
         {
-            _provider.GetService<IStartupValidator>()?.Validate();
+            foreach (var validator in _provider.GetServices<IAsyncStartupValidator>())
+            {
+                // Like the constructor, a validator runs within the deadline of the load or the start.
+                validator.ValidateAsync(CancellationToken.None).GetAwaiter().GetResult();
+            }
+
             return null;
         }
         catch (Exception error) when (error is OptionsValidationException or AggregateException)

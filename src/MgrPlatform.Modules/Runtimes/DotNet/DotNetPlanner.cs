@@ -18,7 +18,7 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
     private const string ProjectHeapExhausted =
         "it ran out of heap memory; its project sets the limit with System.GC.HeapHardLimit, which overrides memory_mib";
 
-    private static readonly Version Oldest = new(10, 0);
+    private static readonly Version Oldest = new(11, 0);
 
     /// <summary>What the runner adds to a module's dependencies. Its SDK must win over any copy that the module has.</summary>
     private static readonly Dictionary<string, Version> RunnerDependencies = new()

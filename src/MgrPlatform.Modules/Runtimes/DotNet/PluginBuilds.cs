@@ -148,7 +148,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
         if (ProgramPath.Resolve(options.DotNet) is null)
         {
             throw new RunnerStartException(
-                $"{start.Plugin.Folder} contains source code; install the .NET 10 SDK to build it", isPermanent: true);
+                $"{start.Plugin.Folder} contains source code; install the .NET 11 SDK to build it", isPermanent: true);
         }
 
         await _oneBuild.WaitAsync(cancellationToken);
