@@ -40,7 +40,7 @@ export function useLive<T>(path: string, seconds: number, types: string[] = []):
   return [reply, useRepeat(path, async () => setReply(await get<T>(path)), seconds, types)];
 }
 
-export function useWidth(): [RefObject<HTMLDivElement>, number] {
+export function useWidth(): [RefObject<HTMLDivElement | null>, number] {
   const box = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {

@@ -59,6 +59,7 @@ export function Field({ argument, initial = '', isCompact }: FieldProps) {
       </label>
     );
   }
+  // Preact's types reject an input whose type is a union, so it is cast below.
   const kind = isSecret(argument) ? 'password' : ['integer', 'number'].includes(schema.type) ? 'number' : 'text';
   return (
     <label title={isCompact ? description : undefined}>
@@ -67,7 +68,7 @@ export function Field({ argument, initial = '', isCompact }: FieldProps) {
         ? <select name={name} required={required}>
           {['', ...schema.enum].map((choice) => <option selected={choice === text}>{choice}</option>)}
         </select>
-        : <input name={name} required={required} placeholder={hintOf(argument, suggestion)} type={kind} defaultValue={text}
+        : <input name={name} required={required} placeholder={hintOf(argument, suggestion)} type={kind as 'text'} defaultValue={text}
           list={suggestion?.choices && listId}
           min={schema.minimum} max={schema.maximum} step={schema.type === 'number' ? 'any' : 1} autocomplete="off" />}
       {suggestion?.choices && <datalist id={listId}>{suggestion.choices.map((choice) => <option value={choice} />)}</datalist>}

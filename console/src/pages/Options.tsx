@@ -24,6 +24,7 @@ function Field({ option, onSave }: { option: Option; onSave: (value: string) => 
   const { read_only: isReadOnly } = useContext(SessionContext);
   const range = /^([^|]*)\.\.([^|]*)$/.exec(option.allowed);
   const choices = option.type === 'bool' ? ['true', 'false'] : range ? [] : option.allowed.split('|').filter(Boolean);
+  // Preact's types reject an input whose type is a union, so it is cast below.
   const kind = ['int', 'uint', 'float'].includes(option.type) ? 'number' : option.sensitive ? 'password' : 'text';
   const common = {
     id: `option-${option.name}`, value, disabled: isReadOnly, onInput: (event: Event) => setValue((event.target as HTMLInputElement).value),
@@ -38,8 +39,8 @@ function Field({ option, onSave }: { option: Option; onSave: (value: string) => 
       </div>
       {choices.length > 0
         ? <select {...common}><option value="">default {option.default}</option>{choices.map((one) => <option>{one}</option>)}</select>
-        : <input {...common} type={kind} min={range?.[1]} max={range?.[2]} step={option.type === 'float' ? 'any' : 1} autocomplete="off"
-          placeholder={option.default} />}
+        : <input {...common} type={kind as 'text'} min={range?.[1]} max={range?.[2]} step={option.type === 'float' ? 'any' : 1}
+          autocomplete="off" placeholder={option.default} />}
       <button disabled={value === option.value} aria-label={`Save ${option.name}`}>Save</button>
     </form>
   );

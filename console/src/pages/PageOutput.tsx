@@ -1,4 +1,4 @@
-import { useContext, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useContext, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { events, outputOf, run, sentence, type Reply, type Values } from '../api';
 import { DownContext } from '../clusterState';
 import type { Command } from '../commandModel';
@@ -47,7 +47,8 @@ export function useOutputs(calls: Call[], seconds: number, state = ''): Map<stri
   const [outputs, setOutputs] = useState(new Map<string, Output>());
   const dueTimes = useRef(new Map<string, number>());
   const ending = useMemo(() => new AbortController(), []);
-  useEffect(() => {
+  // The clean-up of useEffect runs only after the next paint, and until then a closed page could start another call.
+  useLayoutEffect(() => {
     // A new map, so that a call that is running now is repeated too.
     events.addEventListener('changed', () => (dueTimes.current = new Map()), ending);
     return () => ending.abort();

@@ -60,7 +60,7 @@ export function LongList<T>({ label, items, rowHeight, row, heads, follows, clas
       track(box.current!);
     }
   }, [items]);
-  const sizes = { height: items.length * rowHeight, paddingTop: first * rowHeight, '--row': `${rowHeight}px` };
+  const sizes = { height: `${items.length * rowHeight}px`, paddingTop: `${first * rowHeight}px`, '--row': `${rowHeight}px` };
   return (
     <div ref={box} class={`${hasBlocks ? 'blocks' : 'long'} ${name}`} onScroll={(event) => track(event.currentTarget)} tabIndex={0}
       role={heads ? 'table' : 'region'} aria-label={label}>

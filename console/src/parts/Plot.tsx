@@ -123,7 +123,7 @@ function isolatedPoints(plot: uPlot, series: number): number[] {
 export function Plot(props: Props) {
   const { time, lines, range } = props;
   const [box, width] = useWidth();
-  const plot = useRef<uPlot>();
+  const plot = useRef<uPlot | undefined>(undefined);
   const names = lines.map(({ name }) => name).join('\n');
   const isDrawn = width > 0 && time.length > 1;
   const data: uPlot.AlignedData = [time, ...lines.map(({ values }) => values)];
