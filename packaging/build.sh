@@ -29,7 +29,7 @@ portable=(dotnet "$PWD/artifacts/packaging/bin/MgrPlatform.Cli/release/mgrp.dll"
 mgrp() { "${portable[@]}" "$@"; }
 
 # The first block of that kind in a guide.
-block() { awk -v start="\`\`\`$2" '$0 == start { on = 1; next } on && /^```/ { exit } on' "docs/module-authors/$1.md"; }
+block() { awk -v start="\`\`\`$2" '$0 == start { on = 1; next } on && /^```/ { exit } on' "docs/start/$1.md"; }
 
 # example NAME GUIDE KIND FILE
 example() {

@@ -1,4 +1,4 @@
-// Types of `mgrp`, the JavaScript SDK of MgrPlatform. The guide is docs/module-authors/javascript.md.
+// Types of `mgrp`, the JavaScript SDK of MgrPlatform. The guide is docs/start/javascript.md.
 
 /// <reference types="node" />
 

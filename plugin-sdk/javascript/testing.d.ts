@@ -1,4 +1,4 @@
-// A temporary cluster for the tests of a module. The guide is docs/module-authors/testing.md.
+// A temporary cluster for the tests of a module. The guide is docs/start/testing.md.
 
 /** Without options, the cluster has three recorded OSDs. */
 export interface ClusterOptions {

@@ -10,7 +10,7 @@
             "Say hello"
             return HandleCommandResult(0, "Hello, %s" % (person or self.get_module_option("place")), "")
 
-One interface for modules written for Ceph 16.2, 18.2 and 20.2, and for Kraken's. `docs/module-authors/python.md` is the guide.
+One interface for modules written for Ceph 16.2, 18.2 and 20.2, and for Kraken's. `docs/start/python.md` is the guide.
 """
 
 from __future__ import annotations

@@ -11,6 +11,7 @@ import python_api
 from api_model import SDK, Api, Declaration
 
 REFERENCE = SDK.parent / "docs" / "reference"
+GUIDES = {"python": "start/python.md", "javascript": "start/javascript.md", "dotnet": "module-authors/dotnet.md"}
 PYTHON = """A module derives from [`MgrModule`](#mgrmodule). The names in `mgrp` do not exist in `ceph-mgr`. None of them is in
 `mgr_module` or on `MgrModule`, so they cannot collide with the names of an existing module.
 
@@ -75,7 +76,7 @@ def page(sdk: str, title: str, language: str, introduction: str, api: Api) -> st
     head = [
         f"<!-- Generated from plugin-sdk/{sdk} by docs/reference/generate.sh. Do not edit. -->",
         f"# {title} SDK reference",
-        prose(f"For an introduction, see the [{title} guide](../module-authors/{sdk}.md). {introduction}", language),
+        prose(f"For an introduction, see the [{title} guide](../{GUIDES[sdk]}). {introduction}", language),
         "The types of the cluster's documents are generated from [a JSON Schema](../../plugin-sdk/types/documents.schema.json).",
     ]
     return "\n\n".join(filter(None, [*head, *blocks(api, language)])) + "\n"

@@ -15,7 +15,7 @@ function blockOf(page, text) {
 const withDocument = (name, value) => ({ answers: { get: (asked) => ({ version: 1, value: asked.name === name ? value : null }) } });
 
 test('The class of the guide counts', async (t) => {
-  const host = await FakeHost.running(t, { 'index.mjs': blockOf('javascript.md', 'class Counter') });
+  const host = await FakeHost.running(t, { 'index.mjs': blockOf('../start/javascript.md', 'class Counter') });
   await host.command({ prefix: 'count up', by: 2 });
   assert.equal((await host.command({ prefix: 'count up', by: 3 })).stdout, '5\n');
 });

@@ -17,7 +17,7 @@ SAVED_FILE = re.compile(r"\bas\s`[^`]+\.py`:\n\n```python\n(.*?)```", re.S)
 
 def sources() -> Iterator[tuple[str, str]]:
     """Yields the origin and the code of each file."""
-    for page in [*sorted(ROOT.glob("docs/tutorials/*.md")), *sorted(ROOT.glob("docs/module-authors/*.md"))]:
+    for page in [*sorted(ROOT.glob("docs/start/*.md")), *sorted(ROOT.glob("docs/module-authors/*.md"))]:
         for code in SAVED_FILE.findall(page.read_text(encoding="utf-8")):
             yield page.stem, code
     for template in sorted(TEMPLATES.glob("*.py.sbn")):

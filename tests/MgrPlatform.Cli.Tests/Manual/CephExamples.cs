@@ -7,7 +7,6 @@ namespace MgrPlatform.Cli.Tests.Manual;
 /// <remarks>In the converted steps, <c>mgrp ceph</c> reaches the module's sidecar, and <c>ceph</c> is Ceph's own CLI.</remarks>
 internal static partial class CephExamples
 {
-    private const string Manual = "docs/module-authors";
     private const string Sessions = "tests/assets/example-sessions";
     private const string Differences = $"{Sessions}/differences.tsv";
     private const string AnyLanguage = "plugin-sdk/protocol/any-language.md";
@@ -15,11 +14,15 @@ internal static partial class CephExamples
     /// <summary>Each page that creates and runs a module, once for each of its languages, and a session for each SDK example.</summary>
     public static IEnumerable<(string Page, string? Language)> FindAll()
     {
-        var manual = Directory.GetFiles(RepositoryFolder.File(Manual), "*.md").Select(static path => $"{Manual}/{Path.GetFileName(path)}");
+        var manual = ((string[])["docs/start", "docs/module-authors"]).SelectMany(static folder =>
+            Directory.GetFiles(RepositoryFolder.File(folder), "*.md").Select(path => $"{folder}/{Path.GetFileName(path)}"));
         var examples = Directory.GetDirectories(RepositoryFolder.File("plugin-sdk/examples"))
             .Select(static path => $"{Sessions}/{Path.GetFileName(path)}.md");
-        string[] tutorials = ["docs/tutorials/write-a-module.md", "docs/operators/check-a-cluster.md"];
-        string[] pages = ["README.md", .. tutorials, AnyLanguage, $"{Sessions}/templates.md", .. manual.Where(HasModule), .. examples];
+        const string Check = "docs/operators/check-a-cluster.md";
+
+        // The API tutorial runs only on a dev cluster, in ManualTests.
+        var modules = manual.Where(HasModule).Except(["docs/start/build-an-api.md"]);
+        string[] pages = ["README.md", Check, AnyLanguage, $"{Sessions}/templates.md", .. modules, .. examples];
         foreach (var page in pages)
         {
             string?[] languages = [.. Read(page).OfType<PageStep.SaveFile>().Select(ManualTests.LanguageOf).OfType<string>().Distinct()];

@@ -11,10 +11,10 @@ public sealed class ManualTests
     public Task The_commands_of_the_README_print_what_it_shows() => FollowAsync("README.md", isInstalled: false);
 
     [Fact]
-    public Task The_installation_page_puts_mgrp_in_the_PATH() => FollowAsync("docs/operators/install.md", isInstalled: false);
+    public Task The_installation_page_puts_mgrp_in_the_PATH() => FollowAsync("docs/start/install.md", isInstalled: false);
 
     [Fact]
-    public Task Two_teams_use_the_API_of_the_tutorial_as_it_shows() => FollowAsync("docs/tutorials/build-an-api.md", isInstalled: true);
+    public Task Two_teams_use_the_API_of_the_tutorial_as_it_shows() => FollowAsync("docs/start/build-an-api.md", isInstalled: true);
 
     [Fact]
     [Trait("matrix", "full")]
@@ -24,15 +24,15 @@ public sealed class ManualTests
     /// <summary>These pages continue with the module that the reader has written in the Python or C# guide.</summary>
     [Theory]
     [Trait("matrix", "full")]
-    [InlineData("module-authors/commands-and-data", "python")]
-    [InlineData("module-authors/commands-and-data", "csharp")]
-    [InlineData("module-authors/reloading", "python")]
-    [InlineData("module-authors/ship", "python")]
-    [InlineData("module-authors/ship", "csharp")]
-    [InlineData("operators/troubleshooting", "python")]
+    [InlineData("commands-and-data", "python")]
+    [InlineData("commands-and-data", "csharp")]
+    [InlineData("reloading", "python")]
+    [InlineData("ship", "python")]
+    [InlineData("ship", "csharp")]
+    [InlineData("troubleshooting", "python")]
     public Task The_commands_of_a_page_that_continues_a_guide_print_what_it_shows(string name, string guide)
     {
-        var page = $"docs/{name}.md";
+        var page = $"docs/start/{name}.md";
         var otherLanguage = guide == "python" ? ".cs" : ".py";
         var steps = Read(page).Where(step => step is not PageStep.AddToClass member || Path.GetExtension(member.Path) != otherLanguage);
         return FollowAsync(page, [.. ModuleOf(guide), .. steps], isInstalled: true);
@@ -42,8 +42,8 @@ public sealed class ManualTests
     [Trait("matrix", "full")]
     public Task The_deployment_page_installs_the_package_of_the_shipping_page()
     {
-        const string Page = "docs/operators/deploy.md";
-        var pack = Read("docs/module-authors/ship.md")[0];
+        const string Page = "docs/start/deploy.md";
+        var pack = Read("docs/start/ship.md")[0];
         return FollowAsync(Page, [.. ModuleOf("python"), pack, .. Read(Page)], isInstalled: true);
     }
 
@@ -52,9 +52,8 @@ public sealed class ManualTests
     [InlineData("python")]
     [InlineData("csharp")]
     [InlineData("javascript")]
-    [InlineData("dotnet")]
     public Task The_commands_of_a_guide_print_what_it_shows(string guide) =>
-        FollowAsync($"docs/module-authors/{guide}.md", isInstalled: true);
+        FollowAsync($"docs/start/{guide}.md", isInstalled: true);
 
     [Fact]
     [Trait("matrix", "full")]
@@ -62,10 +61,10 @@ public sealed class ManualTests
 
     [Theory]
     [Trait("matrix", "full")]
-    [InlineData("write-a-module")]
-    [InlineData("replace-ceph-mgr")]
-    public Task The_commands_of_a_tutorial_print_what_it_shows(string tutorial) =>
-        FollowAsync($"docs/tutorials/{tutorial}.md", isInstalled: true);
+    [InlineData("start/write-a-module")]
+    [InlineData("module-authors/dotnet")]
+    [InlineData("tutorials/replace-ceph-mgr")]
+    public Task The_commands_of_a_tutorial_print_what_it_shows(string tutorial) => FollowAsync($"docs/{tutorial}.md", isInstalled: true);
 
     [Fact]
     [Trait("matrix", "full")]
@@ -74,7 +73,7 @@ public sealed class ManualTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public Task The_tests_of_the_testing_page_pass() => FollowAsync("docs/module-authors/testing.md", isInstalled: true);
+    public Task The_tests_of_the_testing_page_pass() => FollowAsync("docs/start/testing.md", isInstalled: true);
 
     /// <summary>These pages show one module in three languages, with Python's manifest, and one session that fits all three.</summary>
     [Theory]
@@ -121,7 +120,7 @@ public sealed class ManualTests
     /// <summary>The guide's first command, which generates the module, and the files that it then saves.</summary>
     private static List<PageStep> ModuleOf(string guide)
     {
-        var steps = Read($"docs/module-authors/{guide}.md");
+        var steps = Read($"docs/start/{guide}.md");
         return [steps[0], .. steps.OfType<PageStep.SaveFile>()];
     }
 

@@ -40,7 +40,7 @@ public sealed class ValuesAfterReloadTests : IDisposable
     [Fact]
     public async Task The_health_check_of_the_tutorial_is_raised_after_a_reload()
     {
-        var page = await File.ReadAllTextAsync(RepositoryFolder.File("docs/tutorials/write-a-module.md"), Token);
+        var page = await File.ReadAllTextAsync(RepositoryFolder.File("docs/start/write-a-module.md"), Token);
         var module = _folder.CreateSubdirectory("slow_osds").FullName;
         foreach (var file in ManualPage.Read(page).OfType<PageStep.SaveFile>())
         {

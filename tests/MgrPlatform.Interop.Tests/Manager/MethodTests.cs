@@ -63,7 +63,7 @@ public sealed class MethodTests
 
     private static IEnumerable<string> Differences(Dictionary<string, string> theirs, Dictionary<string, string> ours) =>
         from name in theirs.Keys
-        where theirs[name] != ours[name] && name != "get_context" // docs/module-authors/python.md says why.
+        where theirs[name] != ours[name] && name != "get_context" // docs/start/python.md says why.
         let start = Math.Max(0, theirs[name].AsSpan().CommonPrefixLength(ours[name]) - 80)
         select $"{name}\n  ceph-mgr: {theirs[name][start..]}\n  ours:     {ours[name][start..]}";
 

@@ -3,7 +3,7 @@
 set -euo pipefail
 mgrp=$(realpath "$1")
 assets=$(dirname "$(realpath "$0")")
-tutorial=$assets/../../../docs/tutorials/build-an-api.md
+tutorial=$assets/../../../docs/start/build-an-api.md
 work=$(mktemp -d)
 cluster=
 stop() { [ -z "$cluster" ] || { kill "$cluster"; wait "$cluster" || true; cluster=; }; }

@@ -1,4 +1,4 @@
-// The API of docs/tutorials/build-an-api.md, without its health check.
+// The API of docs/start/build-an-api.md, without its health check.
 import { CommandError, RouteError, defineModule } from 'mgrp';
 
 const quota = { type: 'object', properties: { gib: { type: 'integer', minimum: 1, maximum: 10000 } }, required: ['gib'] };

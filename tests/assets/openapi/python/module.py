@@ -1,4 +1,4 @@
-"""The API of docs/tutorials/build-an-api.md, without its health check."""
+"""The API of docs/start/build-an-api.md, without its health check."""
 
 import errno
 from dataclasses import dataclass
