@@ -22,8 +22,7 @@ public sealed partial class ArchiveManualTests : IDisposable
         var pages = Directory.GetFiles(_copy, "*.md", SearchOption.AllDirectories);
         var names = pages.Select(page => Path.GetRelativePath(_copy, page)).ToList();
         Assert.Contains("docs/operators/manager.md", names);
-        Assert.Contains("docs/upgrade-notes.md", names);
-        Assert.DoesNotContain("docs/upgrade-notes-0.5.md", names);
+        Assert.Contains("docs/changelog.md", names);
         Assert.DoesNotContain(names, static name => DeveloperPage().IsMatch(name));
 
         var targets =

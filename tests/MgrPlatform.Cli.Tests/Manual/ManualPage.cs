@@ -12,7 +12,8 @@ namespace MgrPlatform.Cli.Tests.Manual;
 /// <item>A command whose output ends with <c>READY</c> keeps running. <c>&gt; </c> starts a line that is typed into it, and lines before
 /// a block's first prompt are its output.</item>
 /// <item>A source block is saved as a file if the paragraph before it ends with <c>as `PATH`:</c>.</item>
-/// <item>If that paragraph ends with <c>to the class in `PATH`:</c>, the block is added to the last class of that file.</item>
+/// <item>If that paragraph ends with <c>to the class in `PATH`:</c>, the block is added to the last class of that file.
+/// For JavaScript, <c>the module</c> or a property such as <c>`commands`</c> takes the place of <c>the class</c>.</item>
 /// <item>The HTML comment <c>not run: REASON</c> before a block skips it. <c>repeat: REASON</c> repeats each of its shell commands
 /// until the output matches. <c>keeps running: REASON</c> starts its command in another terminal.</item>
 /// </list>
@@ -67,7 +68,8 @@ internal static partial class ManualPage
         var member = ClassFileName().Match(previous);
         if (member.Success)
         {
-            return [new PageStep.AddToClass(firstLine, member.Groups["path"].Value, $"{block.Lines}\n")];
+            var property = member.Groups["property"] is { Success: true } group ? group.Value : null;
+            return [new PageStep.AddToClass(firstLine, member.Groups["path"].Value, $"{block.Lines}\n", property)];
         }
 
         var file = FileName().Match(previous);
@@ -120,6 +122,6 @@ internal static partial class ManualPage
     [GeneratedRegex(@"\bas\s`(?<path>[^`]+)`:$")]
     private static partial Regex FileName();
 
-    [GeneratedRegex(@"\bto\sthe\sclass\sin\s`(?<path>[^`]+)`:$")]
+    [GeneratedRegex(@"\bto\s(?:the\s(?:class|module)|`(?<property>\w+)`)\sin\s`(?<path>[^`]+)`:$")]
     private static partial Regex ClassFileName();
 }

@@ -7,6 +7,9 @@ namespace MgrPlatform.Cli.Tests.Manual;
 [Collection(TestCollections.DevClusters)]
 public sealed class ManualTests
 {
+    public static MatrixTheoryData<string, string> Sequels =>
+        new(["commands-and-data", "reloading", "ship", "deploy", "troubleshooting"], ["python", "csharp", "javascript"]);
+
     [Fact]
     public Task The_commands_of_the_README_print_what_it_shows() => FollowAsync("README.md", isInstalled: false);
 
@@ -14,37 +17,31 @@ public sealed class ManualTests
     public Task The_installation_page_puts_mgrp_in_the_PATH() => FollowAsync("docs/start/install.md", isInstalled: false);
 
     [Fact]
-    public Task Two_teams_use_the_API_of_the_tutorial_as_it_shows() => FollowAsync("docs/start/build-an-api.md", isInstalled: true);
+    public Task Two_teams_use_the_API_of_the_tutorial_as_it_shows() => FollowApiTutorialAsync("dotnet");
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData("python")]
+    [InlineData("javascript")]
+    public Task Two_teams_use_the_API_of_the_tutorial_in_another_language(string language) => FollowApiTutorialAsync(language);
 
     [Fact]
     [Trait("matrix", "full")]
     public Task The_commands_that_check_a_cluster_print_what_the_page_shows() =>
         FollowAsync("docs/operators/check-a-cluster.md", isInstalled: true);
 
-    /// <summary>These pages continue with the module that the reader has written in the Python or C# guide.</summary>
+    /// <summary>These pages continue with the module that the reader has written in one of the three guides.</summary>
     [Theory]
     [Trait("matrix", "full")]
-    [InlineData("commands-and-data", "python")]
-    [InlineData("commands-and-data", "csharp")]
-    [InlineData("reloading", "python")]
-    [InlineData("ship", "python")]
-    [InlineData("ship", "csharp")]
-    [InlineData("troubleshooting", "python")]
+    [MemberData(nameof(Sequels))]
     public Task The_commands_of_a_page_that_continues_a_guide_print_what_it_shows(string name, string guide)
     {
         var page = $"docs/start/{name}.md";
-        var otherLanguage = guide == "python" ? ".cs" : ".py";
-        var steps = Read(page).Where(step => step is not PageStep.AddToClass member || Path.GetExtension(member.Path) != otherLanguage);
-        return FollowAsync(page, [.. ModuleOf(guide), .. steps], isInstalled: true);
-    }
-
-    [Fact]
-    [Trait("matrix", "full")]
-    public Task The_deployment_page_installs_the_package_of_the_shipping_page()
-    {
-        const string Page = "docs/start/deploy.md";
-        var pack = Read("docs/start/ship.md")[0];
-        return FollowAsync(Page, [.. ModuleOf("python"), pack, .. Read(Page)], isInstalled: true);
+        var module = ModuleOf(guide);
+        var files = module.OfType<PageStep.SaveFile>().Select(static file => file.Path).ToList();
+        var steps = Read(page).Where(step => step is not PageStep.AddToClass member || files.Contains(member.Path));
+        PageStep[] package = name == "deploy" ? [Read("docs/start/ship.md")[0]] : [];
+        return FollowAsync(page, [.. module, .. package, .. steps], isInstalled: true);
     }
 
     [Theory]
@@ -63,7 +60,7 @@ public sealed class ManualTests
     [Trait("matrix", "full")]
     [InlineData("start/write-a-module")]
     [InlineData("module-authors/dotnet")]
-    [InlineData("tutorials/replace-ceph-mgr")]
+    [InlineData("operators/manager")]
     public Task The_commands_of_a_tutorial_print_what_it_shows(string tutorial) => FollowAsync($"docs/{tutorial}.md", isInstalled: true);
 
     [Fact]
@@ -115,6 +112,22 @@ public sealed class ManualTests
         }
 
         return [.. plugin, .. steps.Except(files)];
+    }
+
+    /// <summary>Makes the replacements that the page asks for. Its test is only for C#.</summary>
+    private static Task FollowApiTutorialAsync(string language)
+    {
+        const string Page = "docs/start/build-an-api.md";
+        var text = File.ReadAllText(RepositoryFolder.File(Page));
+        if (language != "dotnet")
+        {
+            text = text[..text.IndexOf("## Test it", StringComparison.Ordinal)]
+                .Replace("--lang csharp", $"--lang {language}", StringComparison.Ordinal)
+                .Replace("\"dotnet\"", $"\"{language}\"", StringComparison.Ordinal);
+        }
+
+        var steps = ManualPage.Read(text).Where(step => step is not PageStep.SaveFile file || (LanguageOf(file) ?? language) == language);
+        return FollowAsync(Page, [.. steps], isInstalled: true);
     }
 
     /// <summary>The guide's first command, which generates the module, and the files that it then saves.</summary>

@@ -6,7 +6,9 @@ internal abstract record PageStep(int Line)
 {
     public sealed record SaveFile(int Line, string Path, string Content) : PageStep(Line);
 
-    public sealed record AddToClass(int Line, string Path, string Content) : PageStep(Line);
+    /// <summary>Adds a member to the last class or object of a file.</summary>
+    /// <param name="Property">The JavaScript object that gets the member instead, such as <c>commands</c>.</param>
+    public sealed record AddToClass(int Line, string Path, string Content, string? Property) : PageStep(Line);
 
     /// <summary>Runs a shell command, which must exit with 0 and print the output.</summary>
     /// <param name="Repeats">The command is repeated until it does so.</param>

@@ -69,10 +69,17 @@ internal sealed class ReaderShell : IAsyncDisposable
         File.SetUnixFileMode(path, OwnerOnly);
     }
 
-    private static void AddToClass(string path, string member)
+    private static void AddToClass(string path, string member, string? property)
     {
         var code = File.ReadAllText(path);
         var end = Path.GetExtension(path) == ".py" ? code.Length : code.LastIndexOf('}');
+        if (property is not null)
+        {
+            var opening = $"{property}: {{";
+            Assert.Contains(opening, code, StringComparison.Ordinal);
+            end = code.IndexOf(opening, StringComparison.Ordinal) + opening.Length;
+        }
+
         Write(path, code.Insert(end, $"\n{member}".Replace("\n", "\n    ", StringComparison.Ordinal).TrimEnd(' ')));
     }
 
@@ -94,7 +101,7 @@ internal sealed class ReaderShell : IAsyncDisposable
                 Write(Path.Combine(Checkout, file.Path), file.Content);
                 break;
             case PageStep.AddToClass member:
-                AddToClass(Path.Combine(Checkout, member.Path), member.Content);
+                AddToClass(Path.Combine(Checkout, member.Path), member.Content, member.Property);
                 break;
             case PageStep.Run run:
                 await RunAsync(run, where, cancellationToken);

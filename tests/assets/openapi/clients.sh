@@ -27,13 +27,15 @@ for language in dotnet python javascript; do
   module=$language/plugins/quotas
   mkdir -p "$module"
   block json | sed "s/\"dotnet\"/\"$language\"/" > "$module/plugin.json"
-  if [ $language = dotnet ]; then
-    block csharp > "$module/QuotasModule.cs"
-    # shellcheck disable=SC2016 # MSBuild expands it.
-    echo '<Project Sdk="Microsoft.NET.Sdk"><Import Project="$(MGRP_SDK)/MgrPlatform.Plugin.props" /></Project>' > "$module/quotas.csproj"
-  else
-    find "$assets/$language" -maxdepth 1 -type f -exec cp {} "$module" \;
-  fi
+  case $language in
+    python) block python > "$module/module.py" ;;
+    javascript) block js > "$module/index.mjs" ;;
+    dotnet)
+      block csharp > "$module/QuotasModule.cs"
+      # shellcheck disable=SC2016 # MSBuild expands it.
+      echo '<Project Sdk="Microsoft.NET.Sdk"><Import Project="$(MGRP_SDK)/MgrPlatform.Plugin.props" /></Project>' > "$module/quotas.csproj"
+      ;;
+  esac
 
   "$mgrp" dev --dir "$language/cluster" --plugin-path "$language/plugins" < /dev/null > "$language/log" 2>&1 &
   cluster=$!
