@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
 """copy_docs.py DIRECTORY: copies the manual for a package, in the repository's layout.
 
-It starts at README.md and follows relative links, except those to the pages for mgrp's own developers
-and to the upgrade notes of the oldest releases.
+It starts at README.md and follows relative links, except those to the pages for mgrp's own developers.
 Such a link becomes plain text, so the copy has no dead link.
 """
 import re
@@ -13,7 +12,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 START = ['README.md', 'docs/README.md', 'plugin-sdk/protocol/manifest.schema.json']
 FOR_DEVELOPERS = ['.ci', 'CONTRIBUTING.md', 'docs/ARCHITECTURE.md', 'docs/internals', 'src', 'tests']
-OLD_NOTES = ['docs/upgrade-notes-0.5.md']
 # The manual links to these as test results and as examples.
 FOR_USERS = ['tests/thrasher/RESULTS.md', 'tests/assets/modules']
 LINK = re.compile(r'\[(?P<text>[^\]]*)\]\((?P<path>[^)\s#]+)[^)\s]*\)')
@@ -33,7 +31,7 @@ def copy_page(page: Path, copy: Path) -> list[Path]:
         target = (page.parent / link['path']).resolve()
         if not target.exists():
             sys.exit(f'{page.relative_to(ROOT)}: the link {link["path"]} is dead')
-        if is_in(target, FOR_DEVELOPERS + OLD_NOTES) and not is_in(target, FOR_USERS):
+        if is_in(target, FOR_DEVELOPERS) and not is_in(target, FOR_USERS):
             return f'{link["text"]} (`{target.relative_to(ROOT)}` in the repository)'
         files.extend([file for file in target.iterdir() if file.is_file()] if target.is_dir() else [target])
         return link[0]

@@ -1,6 +1,6 @@
 namespace MgrPlatform.PluginSdk;
 
-/// <summary>The kind of API key that made a request to a route. Since version 0.10.0.</summary>
+/// <summary>The kind of API key that made a request to a route.</summary>
 public enum ApiKeyKind
 {
     /// <summary>The manager, or the module that forwarded the request, did not report the kind.</summary>

@@ -33,7 +33,7 @@ public sealed class ModuleRouteAttribute(string method, string path) : Attribute
     public string Path { get; } = path;
 
     /// <summary>
-    /// What the API key needs: <c>r</c>, <c>rw</c> or, since version 0.10.0, <c>admin</c>, which only a full key has. The default is
+    /// What the API key needs: <c>r</c>, <c>rw</c> or <c>admin</c>, which only an administrator's key has. The default is
     /// <c>r</c> for GET, and <c>rw</c> otherwise. If the method is also a command, the default is <c>admin</c> for the command's
     /// permission <c>*</c>, and <c>rw</c> for any other except <c>r</c>.
     /// </summary>

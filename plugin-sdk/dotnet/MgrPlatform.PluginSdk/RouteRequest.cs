@@ -35,7 +35,7 @@ public sealed class RouteRequest
     /// <summary>The identity of the API key that made the request. By default, it is the key's name.</summary>
     public string Caller { get; }
 
-    /// <summary>The kind of that key. Since version 0.10.0.</summary>
+    /// <summary>The kind of that key.</summary>
     public ApiKeyKind KeyKind { get; }
 
     /// <summary>The values of the path's parameters.</summary>

@@ -14,7 +14,7 @@ export interface RouteRequest<S extends string = string> {
   readonly body: Buffer;
   /** The identity of the client's API key. By default, it is the key's name. */
   readonly caller: string;
-  /** The kind of that key, or `unknown` if it was not reported. Since version 0.10.0. */
+  /** The kind of that key, or `unknown` if it was not reported. */
   readonly keyKind: 'full' | 'read_only' | 'module' | 'module_admin' | 'unknown';
   /** The client waits no longer than this. */
   readonly deadlineMs: number | undefined;

@@ -118,7 +118,7 @@ def route(method: str, path: str, *, perm: str | None = None, responses: Mapping
     The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, what a command returns, or any
     other value as JSON. An `ErrorResponse` gives the status for its errno value. Any other exception gives status 500,
     and its traceback goes to the module's log. `perm` is what the caller's key needs: by default "r" for GET, and "rw" for the other
-    methods. Since version 0.10.0, "admin" allows only full keys. If the method is also a command, the default is "admin" for the
+    methods. "admin" allows only an administrator's keys. If the method is also a command, the default is "admin" for the
     command's permission "*", and "rw" for any other except "r".
 
     From mgrp 0.11.0, annotated parameters are read from the path, the query and the body. A method that returns a `Response` lists the

@@ -67,7 +67,7 @@ class Guide(unittest.TestCase):
         self.assertLess(len(source.splitlines()), 40)
 
     def test_findings(self) -> None:
-        self.assertIn("set-quota rbd max_bytes 1T", self.load(example("findings.md")).reply("quotas")["findings"]["items"][0]["fix"])
+        self.assertIn("set-quota rbd max_bytes 1T", self.load(example("tables.md", "Findings")).reply("quotas")["findings"]["items"][0]["fix"])
 
     def test_option(self) -> None:
         self.assertEqual(30, self.load(in_class(example("options.md"))).module.get_module_option("interval"))

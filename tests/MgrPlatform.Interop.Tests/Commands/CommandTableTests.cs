@@ -7,7 +7,7 @@ using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Interop.Tests.Commands;
 
-/// <summary>Compares the command tables of running monitors. <c>docs/reference/monitors/differences.md</c> has the exceptions.</summary>
+/// <summary>Compares the command tables of running monitors. <c>docs/monitors/differences.md</c> has the exceptions.</summary>
 public sealed partial class CommandTableTests
 {
     // ceph-mon leaves out attributes for older clients, so it is asked with the librados of its own release.
