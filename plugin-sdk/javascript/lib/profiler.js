@@ -25,7 +25,7 @@ const HEAP_NODE_BYTES = 4096;
 /** @typedef {import('node:inspector/promises').Session} Session */
 /** @typedef {import('./sample-set.js').Limits & {kind: 'stacks' | 'cpu' | 'memory', duration_ms: number, max_bytes: number}} Request */
 /** @typedef {(ms: number) => Promise<boolean>} Wait Waits at most until the end of the profile, and returns whether it continues. */
-/** @typedef {(session: Session, request: Request, wait: Wait) => Promise<SampleSet>} Collector */
+/** @typedef {(session: Session, request: Request, wait: Wait) => Promise<InstanceType<typeof SampleSet>>} Collector */
 
 /** @type {Map<number, AbortController>} */
 const running = new Map();

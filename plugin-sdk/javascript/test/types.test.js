@@ -14,7 +14,7 @@ const wanted = process.env.MGRP_CHECK_TYPES === '1';
 test('The declarations compile, and refuse what they should', { skip: !wanted && 'set MGRP_CHECK_TYPES=1: it installs TypeScript from npm' }, (t) => {
   const tools = fs.mkdtempSync(path.join(os.tmpdir(), 'mgrp-tsc-'));
   t.after(() => fs.rmSync(tools, { recursive: true, force: true }));
-  const install = spawnSync('npm', ['install', '--prefix', tools, '--no-save', '--quiet', 'typescript@5', '@types/node@20'], { encoding: 'utf8' });
+  const install = spawnSync('npm', ['install', '--prefix', tools, '--no-save', '--quiet', 'typescript@7', '@types/node@26'], { encoding: 'utf8' });
   assert.equal(install.status, 0, install.stderr);
   const types = path.join(tools, 'node_modules', '@types');
   const check = spawnSync(path.join(tools, 'node_modules', '.bin', 'tsc'), ['-p', project, '--typeRoots', types], { encoding: 'utf8' });

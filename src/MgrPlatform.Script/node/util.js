@@ -25,7 +25,8 @@ function show(value, depth, above) {
   const list = (open, items, each, close) => (items.length === 0 ? open + close
     : `${open} ${items.slice(0, MOST_ITEMS).map(each).join(', ')}${items.length > MOST_ITEMS ? ', ...' : ''} ${close}`);
   if (value instanceof Map || value instanceof Set) {
-    return list(`${kind}(${value.size}) {`, [...value], value instanceof Map ? (pair) => pair.map(inner).join(' => ') : inner, '}');
+    const open = `${kind}(${value.size}) {`;
+    return value instanceof Map ? list(open, [...value], (pair) => pair.map(inner).join(' => '), '}') : list(open, [...value], inner, '}');
   }
   /** @param {string} key */
   const member = (key) => `${/^[A-Za-z_]\w*$/.test(key) ? key : inner(key)}: ${inner(value[key])}`;

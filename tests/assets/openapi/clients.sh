@@ -11,8 +11,9 @@ trap 'stop; rm -rf "$work"' EXIT
 cd "$work"
 export MSBUILDDISABLENODEREUSE=1 UseSharedCompilation=false
 
+# openapi-typescript accepts only TypeScript 5, so the latest compiler is installed under another name.
 npm install --prefix . --ignore-scripts --no-audit --no-fund --silent \
-  openapi-typescript@7 openapi-fetch@0.14 typescript@5 ajv@8 @types/node@20
+  openapi-typescript@7 openapi-fetch@0.17 typescript@5 typescript-latest@npm:typescript@7 ajv@8 @types/node@26
 cp "$assets/client.mts" .
 
 # The tutorial's first code block in a language.
@@ -48,7 +49,7 @@ for language in dotnet python javascript; do
   team=red:$(ceph auth_key_create red --module quotas)
 
   node_modules/.bin/openapi-typescript openapi.json --output api.d.ts
-  node_modules/.bin/tsc --strict --module nodenext --target es2022 --skipLibCheck client.mts
+  node_modules/typescript-latest/bin/tsc --strict --module nodenext --target es2025 --types node --skipLibCheck client.mts
   echo "$language: $(NODE_TLS_REJECT_UNAUTHORIZED=0 node --no-warnings client.mjs "$url" "$team" "$admin" || echo failed)" | tee result
   grep -q 'match the document$' result
   stop

@@ -52,9 +52,10 @@ import ms from 'ms';
 
 export default defineModule({ commands: { 'with npm': { desc: 'Answer', perm: 'r', handler: () => ms(60000) } } });
 END
-(cd with_npm && npm init -y && npm install ms && npm install --save-dev "$packages"/*.tgz @types/ms @types/node@20)
-[ -x "$linters/node_modules/.bin/tsc" ] || npm ci --prefix "$linters" --ignore-scripts
-(cd with_npm && "$linters/node_modules/.bin/tsc" --allowJs --checkJs --strict --noEmit --module nodenext --types node index.mjs)
+(cd with_npm && npm init -y && npm install ms && npm install --save-dev "$packages"/*.tgz @types/ms @types/node@26)
+[ -x "$linters/node_modules/typescript-latest/bin/tsc" ] || npm ci --prefix "$linters" --ignore-scripts
+(cd with_npm && "$linters/node_modules/typescript-latest/bin/tsc" --allowJs --checkJs --strict --noEmit --module nodenext \
+  --types node index.mjs)
 
 step "NuGet"
 dotnet new classlib -o with_nuget
