@@ -15,11 +15,11 @@ skip() {
 # install_or_skip PART PROBE...: installs the packages of the working directory, and locks it until the script exits.
 # The command PROBE must load the native code of the packages, because npm reports success even if it could not download that code.
 install_or_skip() {
-  local part=$1 remedy='Install npm and Node.js 20.19, or 22.12 or later, and build again.'
+  local part=$1 oldest=26
+  local remedy="Install npm and Node.js $oldest or later, and build again."
   local node wanted stamp=node_modules/.installed-for
   node=$(node -p 'process.version + " on " + process.arch' 2> /dev/null) || skip "$part" "Node.js was not found. $remedy"
-  # Vite needs require() of ES modules, which these versions introduced.
-  node -e 'process.exit(process.features.require_module ? 0 : 1)' || skip "$part" "Node.js $node is too old. $remedy"
+  [[ $node =~ ^v([0-9]+) && ${BASH_REMATCH[1]} -ge $oldest ]] || skip "$part" "Node.js $node is too old. $remedy"
 
   exec 9< package.json
   flock 9 # Two builds may run at once.

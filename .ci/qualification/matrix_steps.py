@@ -6,6 +6,7 @@ from .context import Context
 from .needs import conda_prefix
 from .step import Step, Uses
 from .suite_steps import BUILD_TYPESCRIPT
+from .toolchains import MATRIX
 
 
 def rows(context: Context, unpack: Step) -> list[Step]:
@@ -30,8 +31,9 @@ def interpreters(context: Context, environment: str, unpack: Step) -> list[Step]
         env = ['env', '--unset=MGRP_CHECK_TYPES', 'MGRP_TESTS=ci', path]
         return Step(f'{environment}/{name}', [*env, *command], 10, [environment, *needs], after)
 
+    javascript = step('javascript', ['.ci/suite', 'javascript', 'plugin-sdk/javascript/test'], [], [unpack, BUILD_TYPESCRIPT])
     return [
-        step('python', ['.ci/suite', 'python', 'plugin-sdk/python/tests'], ['ci'], [unpack]),
-        step('javascript', ['.ci/suite', 'javascript', 'plugin-sdk/javascript/test'], [], [unpack, BUILD_TYPESCRIPT]),
+        step('python', ['.ci/suite', 'python', 'plugin-sdk/python/tests'], ['ci', 'node'], [unpack]),
+        *([javascript] if 'nodejs' in MATRIX[environment] else []),
         step('modules', ['tests/assets/toolchains/generated-modules.sh', context.mgrp, prefix], ['jq'], [unpack]),
     ]

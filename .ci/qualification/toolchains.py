@@ -2,7 +2,7 @@
 
 # The first part of the steps' names, and the packages of their environment.
 MATRIX = {
-    'matrix/oldest': {'python': '3.9', 'nodejs': '20'},
+    'matrix/oldest': {'python': '3.9'},
     'matrix/newest': {'python': '3.15', 'nodejs': '26'},
     # The libraries of Enterprise Linux 8. The sysroot's version is that of its glibc.
     'matrix/old-system': {'python': '3.9', 'sysroot_linux-64': '2.28', 'openssl': '1.1.1k', 'libstdcxx-ng': '8'},

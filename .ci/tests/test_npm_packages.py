@@ -18,15 +18,15 @@ class NpmPackagesTests(CommandTests):
             (self.programs / name).symlink_to(shutil.which(name) or name)
         for name in ('package.json', 'package-lock.json'):
             (self.folder / name).write_text('{}')
-        self.fake_node('v20.19.0')
+        self.fake_node('v26.0.0')
         self.fake('npm', INSTALL)
 
     def fake(self, name: str, code: str) -> None:
         (self.programs / name).write_text(f'#!/bin/sh\n{code}\n')
         (self.programs / name).chmod(0o755)
 
-    def fake_node(self, version: str, is_supported: bool = True) -> None:
-        self.fake('node', f'[ "$1" = -p ] || exit {0 if is_supported else 1}; echo {version}')
+    def fake_node(self, version: str) -> None:
+        self.fake('node', f'echo {version}')
 
     def build(self, exit_code: int = 0, **environment: str) -> str:
         run = subprocess.run(['bash', '-c', BUILD], cwd=self.folder, env={'PATH': str(self.programs), **environment}, text=True,
@@ -37,7 +37,7 @@ class NpmPackagesTests(CommandTests):
     def assert_skipped_until_repaired(self, reason: str) -> None:
         self.assertRegex(self.build(), rf'\ASkipping the part: {reason}.*\n\Z')
         self.assertRegex(self.build(1, MGRP_CONSOLE='required'), rf'\ACannot build the part, .*: {reason}.*\n\Z')
-        self.fake_node('v22.12.0')
+        self.fake_node('v27.1.0')
         self.fake('npm', INSTALL)
         self.assertEqual('installed\nbuilt\n', self.build())
 
@@ -46,8 +46,8 @@ class NpmPackagesTests(CommandTests):
         self.assert_skipped_until_repaired('Node.js was not found')
 
     def test_an_old_node_skips_the_part(self) -> None:
-        self.fake_node('v16.20.2', is_supported=False)
-        self.assert_skipped_until_repaired('Node.js v16.20.2 is too old')
+        self.fake_node('v25.9.0')
+        self.assert_skipped_until_repaired('Node.js v25.9.0 is too old. Install npm and Node.js 26 or later')
 
     def test_a_missing_npm_skips_the_part(self) -> None:
         (self.programs / 'npm').unlink()
@@ -64,17 +64,17 @@ class NpmPackagesTests(CommandTests):
     def test_packages_are_installed_again_only_for_another_node_or_lock_file(self) -> None:
         self.assertEqual('installed\nbuilt\n', self.build())
         self.assertEqual('built\n', self.build())
-        self.fake_node('v22.12.0')
+        self.fake_node('v27.1.0')
         self.assertEqual('installed\nbuilt\n', self.build())
         (self.folder / 'package-lock.json').write_text('{"changed": true}')
         self.assertEqual('installed\nbuilt\n', self.build())
 
     def test_a_failed_installation_outdates_the_one_before_it(self) -> None:
         self.build()
-        self.fake_node('v22.12.0')
+        self.fake_node('v27.1.0')
         self.fake('npm', 'rm node_modules/tool; exit 1')
         self.build()
 
-        self.fake_node('v20.19.0')
+        self.fake_node('v26.0.0')
         self.fake('npm', INSTALL)
         self.assertEqual('installed\nbuilt\n', self.build())

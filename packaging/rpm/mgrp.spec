@@ -22,7 +22,7 @@ Requires:       bash, coreutils, glibc >= %{glibc}, libgcc, libstdc++, openssl-l
 Requires(posttrans): coreutils, grep
 Requires(preun): coreutils, grep
 Recommends:     ca-certificates, logrotate, python3, tzdata
-Suggests:       ceph-mgr-modules-core
+Suggests:       ceph-mgr-modules-core, nodejs >= 1:26
 
 %description
 MgrPlatform replaces ceph-mgr in Ceph 16.2 to 20.2. It runs Python,

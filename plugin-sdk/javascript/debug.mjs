@@ -1,4 +1,5 @@
-// The runner for --debug: `node debug.mjs PORT wait|run`. Node.js has --inspect-wait only from 20.15 on.
+// The runner for --debug: `node debug.mjs PORT wait|run`.
+// It does not use --inspect-wait, because the processes that a module forks would inherit that option and its port.
 import inspector from 'node:inspector';
 
 const [port, mode] = process.argv.splice(2);

@@ -22,7 +22,7 @@ public static class Require
         if (runtime == "node")
         {
             Program("node");
-            SkipUnless(IsNodeSupported.Value, "needs Node.js 20 or later");
+            SkipUnless(IsNodeSupported.Value, "needs Node.js 26 or later");
         }
         else if (runtime == "c")
         {
@@ -33,11 +33,11 @@ public static class Require
 
     public static void TypeScript() => SkipUnless(
         File.Exists(Path.Combine(AppContext.BaseDirectory, "sdk/javascript/vendor/sucrase.js")),
-        "needs TypeScript support, which is built only with npm and Node.js 20.19 or later");
+        "needs TypeScript support, which is built only with npm and Node.js 26 or later");
 
     private static bool ProbeNode()
     {
-        using var node = Process.Start("node", ["-e", "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)"]);
+        using var node = Process.Start("node", ["-e", "process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)"]);
         if (!node.WaitForExit(TimeSpan.FromMinutes(1)))
         {
             node.Kill();

@@ -14,7 +14,7 @@ runs:
         dotnet-version: 11.0.x
     - uses: actions/setup-node@v5
       with:
-        node-version: 20
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v2
       with:
         micromamba-binary-path: /usr/local/bin/micromamba

@@ -5,13 +5,7 @@ import { placementReport } from './placement-report.mjs';
 
 const NONE = '(none)';
 const seen = [];
-const serving = Promise.withResolvers?.() ?? withResolvers();
-
-function withResolvers() {
-  const result = {};
-  result.promise = new Promise((resolve, reject) => Object.assign(result, { resolve, reject }));
-  return result;
-}
+const serving = Promise.withResolvers();
 
 const handedOver = { imported: null, reason: null };
 

@@ -43,7 +43,7 @@ class RpcError extends Error {
 const MAX_CHARS = 64 * 1024;
 const MAX_CAUSES = 8;
 
-const sdkFrame = new RegExp(`^\\s+at .*${path.dirname(__dirname).replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}/(?:lib/|runner).*\n?`, 'gm');
+const sdkFrame = new RegExp(`^\\s+at .*${RegExp.escape(path.dirname(__dirname))}/(?:lib/|runner).*\n?`, 'gm');
 
 /** The text of anything that was thrown, with its stack when it has one. The frames of this SDK tell an author nothing. */
 function traceback(error, depth = 0) {

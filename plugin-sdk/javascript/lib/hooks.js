@@ -12,13 +12,13 @@ const sdkFiles = new Map([
   ['mgrp/testing', { require: path.join(root, 'testing.js'), import: path.join(root, 'testing.mjs') }],
 ]);
 
-/** @param {string} specifier @param {{conditions: Iterable<string>, parentURL?: string}} context @param {Function} next */
+/** @type {import('node:module').ResolveHookSync} */
 function resolve(specifier, context, next) {
   const found = sdkFiles.get(specifier);
   if (found === undefined) {
     return next(findSource(specifier, context.parentURL) ?? specifier, context);
   }
-  const required = [...context.conditions].includes('require');
+  const required = context.conditions.includes('require');
   return { url: pathToFileURL(required ? found.require : found.import).href, format: required ? 'commonjs' : 'module', shortCircuit: true };
 }
 
@@ -33,7 +33,7 @@ function findSource(specifier, parent) {
   return sourcesOf(specifier).find((source) => fs.existsSync(new URL(source, parent)));
 }
 
-/** @param {string} url @param {object} context @param {Function} next */
+/** @type {import('node:module').LoadHookSync} */
 function load(url, context, next) {
   if (!url.startsWith('file:') || !isTypeScript(url)) {
     return next(url, context);
@@ -42,4 +42,4 @@ function load(url, context, next) {
   return { format: 'module', source: compile(new TextDecoder().decode(fs.readFileSync(file)), file, url), shortCircuit: true };
 }
 
-module.exports = { resolve, load, sdkFiles };
+module.exports = { resolve, load };

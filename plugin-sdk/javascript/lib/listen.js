@@ -20,7 +20,7 @@ async function listen(host, server, name, port) {
   if (!(server instanceof Server) || server.listening || typeof name !== 'string' || name === '') {
     throw new TypeError('listen takes a server of node:net or node:http that is not listening, an address and a port');
   }
-  const address = isIP(name) ? name : (await lookup(name, { verbatim: false })).address;
+  const address = isIP(name) ? name : (await lookup(name, { order: 'ipv4first' })).address;
   const listening = previous.then(() => request(host, server, address, port));
   previous = listening.catch(() => {});
   await listening;

@@ -136,7 +136,7 @@ async function placeByChecking(error, folder) {
 function newestSources(folder) {
   return fs.readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && /\.[mc]?js$/.test(entry.name))
-    .map((entry) => path.join(entry.parentPath ?? entry.path, entry.name))
+    .map((entry) => path.join(entry.parentPath, entry.name))
     .filter((file) => !file.includes(`${path.sep}node_modules${path.sep}`))
     .map((file) => ({ file, changed: fs.statSync(file).mtimeMs }))
     .sort((a, b) => b.changed - a.changed)

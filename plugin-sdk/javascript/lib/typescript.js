@@ -67,7 +67,7 @@ function loadSucrase() {
     if (/** @type {NodeJS.ErrnoException} */ (error).code !== 'MODULE_NOT_FOUND') {
       throw error;
     }
-    const remedy = 'install Node.js 20.19 or later and npm, and build mgrp again, or use compiled files';
+    const remedy = 'install Node.js 26 or later and npm, and build mgrp again, or use compiled files';
     throw new Error(`this build of mgrp cannot run TypeScript: ${remedy}`, { cause: error });
   }
 }

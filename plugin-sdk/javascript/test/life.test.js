@@ -152,3 +152,10 @@ test('A new version of a document is read, an unchanged one is the same object',
     assert.deepEqual(JSON.parse((await host.command('probe do')).stdout), { epoch, same: true });
   }
 });
+
+test('A runner on an old Node.js exits and names the version that is needed', async (t) => {
+  const pretend = encodeURIComponent('Object.defineProperty(process.versions, "node", { value: "25.9.0" })');
+  const host = await FakeHost.start(t, module_(''), { env: { NODE_OPTIONS: `--import=data:text/javascript,${pretend}` } });
+  assert.equal((await limited(host.exited, 'the exit')).code, 1);
+  assert.equal(host.stderr, `${process.execPath} is Node.js 25.9.0; 26.0 or later is needed\n`);
+});

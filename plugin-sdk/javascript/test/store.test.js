@@ -103,9 +103,7 @@ test('Work that outlives the function can run its own transaction', async () => 
 
 test('Without AsyncLocalStorage, a nested transaction is not stored after the outer one has timed out', async (t) => {
   const hooks = require('node:async_hooks');
-  const { AsyncLocalStorage } = hooks;
-  t.after(() => Object.assign(hooks, { AsyncLocalStorage }));
-  hooks.AsyncLocalStorage = undefined;
+  t.mock.getter(hooks, 'AsyncLocalStorage', () => undefined);
   const { store, ends } = open();
   await assert.rejects(store.transaction(async () => {
     await new Promise(setImmediate);

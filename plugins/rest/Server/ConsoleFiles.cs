@@ -39,7 +39,7 @@ internal sealed class ConsoleFiles(string folder)
         if (!File.Exists(file))
         {
             throw ProblemException.NotFound(
-                "this build of mgrp does not include the console; install Node.js 20.19 or later and npm, and rebuild");
+                "this build of mgrp does not include the console; install Node.js 26 or later and npm, and rebuild");
         }
 
         response.ContentType = $"{known.Type}; charset=utf-8";

@@ -14,7 +14,7 @@ internal sealed class RunOptions
 
     private readonly Option<string> _node = new("--node")
     {
-        Description = "The Node.js interpreter, 20 or later", HelpName = "path", DefaultValueFactory = static _ => "node",
+        Description = "The Node.js interpreter, 26 or later", HelpName = "path", DefaultValueFactory = static _ => "node",
     };
 
     private readonly Option<LogLevel> _logLevel = new("--log-level")

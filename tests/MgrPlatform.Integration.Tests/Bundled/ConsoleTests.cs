@@ -27,7 +27,7 @@ public sealed class ConsoleTests
     private static async Task RunAsync(string file)
     {
         OfficialCeph.Need(Environment.GetEnvironmentVariable("CHROMIUM") ?? "/usr/bin/chromium", "chromium");
-        OfficialCeph.Need(RepositoryFolder.File("artifacts/console/console.js"), "npm and node 20.19");
+        OfficialCeph.Need(RepositoryFolder.File("artifacts/console/console.js"), "npm and Node.js 26");
         var node = new ProcessStartInfo("node", ["--test-reporter=tap", RepositoryFolder.File($"console/test/{file}")]);
         node.Environment["MGRP"] = Mgrp.Program;
 

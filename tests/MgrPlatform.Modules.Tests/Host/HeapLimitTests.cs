@@ -48,19 +48,15 @@ public sealed class HeapLimitTests
     }
 
     [Theory]
-    [InlineData("20.0.0", "200", "")]
-    [InlineData("24.0.0", "200", "--max-semi-space-size=16")]
-    [InlineData("24.0.0", "1500", "--max-semi-space-size=32")]
-    [InlineData("24.0.0", "0", "")]
-    public async Task The_young_generation_of_a_newer_node_follows_the_limit(string version, string limit, string expected)
+    [InlineData("200", "--max-semi-space-size=16")]
+    [InlineData("1500", "--max-semi-space-size=32")]
+    [InlineData("0", "")]
+    public async Task The_young_generation_of_node_follows_the_limit(string limit, string expected)
     {
         Require.Runtime("node");
         await using var test = await TestModuleHost.StartAsync((plugins, backend) =>
         {
-            var shim = Path.Combine(plugins, "node");
-            Install(plugins, backend, $""" "engine": "node", "interpreter": "{shim}" """, "{}");
-            File.WriteAllText(shim, $"#!/bin/sh\nnode -p process.execPath\necho {version}\n");
-            File.SetUnixFileMode(shim, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+            Install(plugins, backend, """ "engine": "node" """, "{}");
             backend.SetOptionAsync(Option, limit, Token).GetAwaiter().GetResult();
         });
         await test.UntilRunningAsync("m");

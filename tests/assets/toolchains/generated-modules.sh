@@ -1,6 +1,6 @@
 #!/bin/bash
 # generated-modules.sh MGRP PREFIX: the modules of 'mgrp module new' pass their tests, and run in a sandbox on the Python and Node.js
-# of PREFIX, whose programs must be first on the PATH.
+# of PREFIX, whose programs must be first on the PATH. If PREFIX has no Node.js, only Python is tested.
 # shellcheck source=../packaging/steps.sh
 . "$(dirname "$0")/../packaging/steps.sh"
 mgrp=$(realpath "$1")
@@ -18,10 +18,15 @@ trap 'clean_up $?' EXIT
 unset CEPH_ARGS CEPH_CONF
 ceph() { timeout 60 "$mgrp" ceph -c "$work/.mgrp/ceph.conf" "$@"; }
 
-step "$(python3 --version), Node.js $(node --version)"
+languages=(python) versions=$(python3 --version)
+if [ -e "$prefix/bin/node" ]; then
+  languages+=(javascript typescript) versions+=", Node.js $(node --version)"
+fi
+
+step "$versions"
 dev_up "$mgrp" --mgrs 1
 
-for language in python javascript typescript; do
+for language in "${languages[@]}"; do
   module=in_$language
   "$mgrp" module new "$module" --lang "$language" > /dev/null
 

@@ -9,11 +9,10 @@ namespace MgrPlatform.Modules.Runtimes.JavaScript;
 /// <summary>Starts JavaScript modules: the plugin's own node or the host's, with the SDK's runner.</summary>
 internal sealed class NodePlanner(ModuleHostOptions options) : ILaunchPlanner
 {
-    /// <summary>The size of each half of V8's young generation: the default of Node.js 20 and 22, and that of Node.js 24.</summary>
+    /// <summary>The range of sizes for each half of V8's young generation.</summary>
     private const int MinSemiSpaceMib = 16, MaxSemiSpaceMib = 64;
 
-    private static readonly Version Oldest = new(20, 0);
-    private static readonly Version FirstWithLargeYoungGeneration = new(23, 0);
+    private static readonly Version Oldest = new(26, 0);
 
     /// <summary>
     /// Node.js has no function that returns OpenSSL's directory, but a shared OpenSSL contains it as text. The OpenSSL that is built into
@@ -45,21 +44,19 @@ internal sealed class NodePlanner(ModuleHostOptions options) : ILaunchPlanner
         var node = Interpreter.FindTrusted(start, Program(start), Question);
         return Task.FromResult(new LaunchPlan(
             node?.Path ?? Program(start),
-            [.. HeapOptions(heap, node?.Version), Runner],
+            [.. HeapOptions(heap), Runner],
             ImmutableDictionary<string, string>.Empty,
             start.Plugin.Manifest?.Entry,
             CanDumpStacks: false) { Engine = "node", Heap = heap, InterpreterFiles = node?.Files ?? InterpreterFiles.Unknown });
     }
 
-    /// <param name="version">Null if it is not known.</param>
-    private static IEnumerable<string> HeapOptions(HeapLimit heap, Version? version)
+    private static IEnumerable<string> HeapOptions(HeapLimit heap)
     {
         // A module without a limit needs the option too, because V8's default is at most 4 GiB.
         yield return string.Create(CultureInfo.InvariantCulture, $"--max-old-space-size={heap.Bytes >> 20}");
 
         // The young generation takes up to three semi-spaces, which get the tenth of the limit that the old generation leaves.
-        // Earlier versions keep their default, which is never larger, and is smaller in a small container.
-        if (!heap.IsUnlimited && (version is null || version >= FirstWithLargeYoungGeneration))
+        if (!heap.IsUnlimited)
         {
             var size = Math.Clamp(heap.MemoryMib / 30, MinSemiSpaceMib, MaxSemiSpaceMib);
             var rounded = 1 << int.Log2(size); // V8 would round it up to a power of two.

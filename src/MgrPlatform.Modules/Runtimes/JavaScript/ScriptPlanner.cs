@@ -26,6 +26,12 @@ internal sealed class ScriptPlanner(ModuleHostOptions options) : ILaunchPlanner
             ? [new(ScriptOptions.TurnMibVariable, heap.MemoryMib.ToString(CultureInfo.InvariantCulture))]
             : [];
         var obstacle = start.Plugin.Manifest is { Engine: ScriptEngine.Auto } ? _node.FindObstacle(start) : null;
+        if (obstacle is not null && ProgramPath.Resolve(options.Node) is not null)
+        {
+            // An operator who has installed Node.js expects the module to run on it.
+            start.Notes.Add($"the module runs on the slower built-in engine (Jint), because {obstacle}");
+        }
+
         return LaunchPlan.OfOwn(options, "jint/mgrp-js", Path.Combine(options.SdkDirectory, "javascript")) with
         {
             Entry = start.Plugin.Manifest?.Entry,
