@@ -11,7 +11,6 @@ const { SampleSet } = require('./sample-set.js');
 
 const CPU_INTERVAL_MS = 5;
 const MIN_SESSION_MS = 1000;
-const FIRST_SESSION_MS = 100; // It is short, so that few samples are lost to an unknown callback.
 const CPU_MAX_DEPTH = 255; // V8's limit.
 const HEAP_INTERVAL_BYTES = 32 * 1024;
 const HEAP_POLL_MS = 50;
@@ -53,17 +52,7 @@ async function stacks(session, request) {
 }
 
 /**
- * The profiler does not know a loop that V8 has optimized before the session, and counts its time for the caller. For a timer's callback,
- * that is Node's own code, which otherwise takes almost no time.
- * @param {import('node:inspector').Profiler.ProfileNode[]} nodes
- */
-function hasUnknownCallback(nodes) {
-  const hits = (/** @type {typeof nodes} */ some) => some.reduce((sum, node) => sum + (node.hitCount ?? 0), 0);
-  const busy = nodes.filter((node) => node.callFrame.functionName !== '(idle)');
-  return hits(busy.filter((node) => node.callFrame.url === 'node:internal/timers')) > Math.max(1, hits(busy) / 4);
-}
-
-/**
+ * The profiler does not know the code that V8 has optimized before the session, and would count its time for the caller.
  * Starting precise coverage makes V8 optimize all code again, now in sight of the profiler. That slows the module for a moment.
  * @param {Session} session
  */
@@ -84,15 +73,11 @@ async function cpu(session, request, wait) {
   const maxResident = process.memoryUsage.rss() + request.max_bytes;
   await session.post('Profiler.enable');
   await session.post('Profiler.setSamplingInterval', { interval: Math.ceil(1000 * sessionMs / perSession) });
-  let recompiles = false;
-  for (let continues = true, ms = FIRST_SESSION_MS; continues && !samples.truncated; ms = sessionMs) {
+  for (let continues = true; continues && !samples.truncated;) {
     await session.post('Profiler.start');
-    if (recompiles) {
-      await discardOptimizedCode(session);
-    }
-    continues = await wait(ms);
+    await discardOptimizedCode(session);
+    continues = await wait(sessionMs);
     const { profile } = await session.post('Profiler.stop');
-    recompiles ||= hasUnknownCallback(profile.nodes);
     const nodes = new Map(profile.nodes.map((node) => [node.id, node]));
     const interval = (profile.endTime - profile.startTime) / (profile.samples?.length || 1);
     samples.addTree(
