@@ -17,6 +17,7 @@ USED = Gauge("used_bytes", "Space that the volume uses, before replication", _LA
 SIZE = Gauge("size_bytes", "Provisioned size of the image, or quota of the subvolume", _LABELS, unit="bytes")
 SNAPSHOTS = Gauge("snapshots", "Snapshots of the volume", _LABELS)
 MEASURED = Gauge("measured_timestamp_seconds", "When the volume was last read", _LABELS)
+UPPER_BOUND = Gauge("used_upper_bound_info", "Always 1; a deletion may free much less than used_bytes", [*_LABELS, "cause"])
 # Its first three labels are those of Ceph's ceph_rbd_* series.
 CLAIM = Gauge("rbd_claim_info", "Always 1; joins an RBD image to its claim", ["pool", "namespace", "image", "pvc_namespace", "pvc", "pv"])
 HELPER = Gauge("rbd_helper_info", "Always 1; joins a helper image of ceph-csi to the claim that it was created for",
@@ -27,13 +28,16 @@ COMPLETE = Gauge("source_complete", "1 if every volume of the pool or file syste
 _Claim = tuple[Gauge, dict[str, str]]
 
 _lock = threading.Lock()
-# Both are keyed by the values of a volume's labels.
+# These are keyed by the values of a volume's labels.
 _volumes: set[tuple[str, ...]] = set()
 _claims: dict[tuple[str, ...], _Claim] = {}
+_causes: dict[tuple[str, ...], str] = {}
 
 
 def publish(kind: str, pool: str, volume: Volume) -> None:
     labels = _labels(kind, pool, volume)
+    # The mark comes before the value, so that the limit on series cannot leave a new value without it.
+    _publish_cause(labels, ",".join(sorted(cause.name.lower() for cause in volume.used_part[1])))
     _publish_claim(tuple(labels.values()), _find_claim(volume, labels))
     measured_at = None if volume.has_failed and volume.snapshots is None else volume.measured_at
     values: dict[Gauge, Optional[float]] = {USED: volume.used, SIZE: volume.size, SNAPSHOTS: volume.snapshots, MEASURED: measured_at}
@@ -48,6 +52,7 @@ def remove(kind: str, pool: str, volume: Volume) -> None:
     labels = _labels(kind, pool, volume)
     for gauge in (USED, SIZE, SNAPSHOTS, MEASURED):
         gauge.remove(**labels)
+    _publish_cause(labels, "")
     key = tuple(labels.values())
     with _lock:
         _volumes.discard(key)
@@ -67,13 +72,23 @@ def remove_source(kind: str, pool: str) -> None:
         gauge.remove(kind=kind, pool=pool[:_MAX_LABEL])
 
 
+def _publish_cause(labels: dict[str, str], cause: str) -> None:
+    key = tuple(labels.values())
+    with _lock:
+        if (old := _causes.pop(key, "")) and old != cause:
+            UPPER_BOUND.remove(**labels, cause=old)
+        if cause:
+            _causes[key] = cause
+            UPPER_BOUND.labels(**labels, cause=cause).set(1)
+
+
 def _publish_claim(key: tuple[str, ...], claim: Optional[_Claim]) -> None:
     """The manager drops new series at the limit, so claims get only what the volumes' own series leave."""
     with _lock:
         _volumes.add(key)
         if _claims.get(key) != claim:
             _remove_claim(key)
-        allowed = _MAX_SERIES - _SERIES_PER_VOLUME * len(_volumes)
+        allowed = _MAX_SERIES - _SERIES_PER_VOLUME * len(_volumes) - len(_causes)
         while _claims and len(_claims) > allowed:
             _remove_claim(next(reversed(_claims)))
         if claim and (key in _claims or len(_claims) < allowed):
@@ -96,7 +111,7 @@ def _find_claim(volume: Volume, labels: dict[str, str]) -> Optional[_Claim]:
     if volume.is_helper:
         return HELPER, {**{key: labels[key] for key in ("kind", "pool", "name")},
                         "owner_namespace": namespace, "owner_pvc": claim, "owner_pv": pv}
-    if volume.is_trashed:
+    if volume.is_trashed or volume.is_migration_source:
         return None
     rados_namespace, _, image = labels["name"].rpartition("/")
     return CLAIM, {"pool": labels["pool"], "namespace": rados_namespace, "image": image, "pvc_namespace": namespace, "pvc": claim, "pv": pv}

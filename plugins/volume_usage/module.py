@@ -10,8 +10,8 @@ from mgr_module import CLIReadCommand, CLIWriteCommand, HandleCommandResult, Mgr
 from mgrp import Argument, Request, Table, route
 from object_format import ErrorResponse, ErrorResponseHandler
 
-from . import breakdown, images, metrics, objects, orphans, report, subvolumes
-from .pools import Pools
+from . import allocation, breakdown, images, metrics, objects, orphans, report, subvolumes
+from .pools import REPLICATED, Pools
 from .source import Pace, Source
 from .volume import Step
 
@@ -21,7 +21,6 @@ MAX_WAIT_S = 600
 STOP_S = 2
 MIN_RATE = 0.1
 MIN_SCAN_RATE = 100
-REPLICATED = 1
 
 CLIENT_OPTIONS = {
     # One PG that is down must not stop the refresh of a whole pool.
@@ -44,7 +43,7 @@ MATCH = Argument("Only the volumes whose name, claim or PersistentVolume matches
 BY = Argument("Show totals instead of single volumes", example="namespace")
 LIMIT = Argument("How many single volumes to show; by default 20, and 0 shows all", example="100")
 WAIT = Argument("Seconds to wait for refreshes that are due or running", example="60")
-WAIT_FOR_LISTING = Argument("Let --wait also wait for long listings, which measure the images without fast-diff")
+WAIT_FOR_LISTING = Argument("Let --wait also wait for long listings, which measure the images without fast-diff and check for holes")
 KNOWN_FIRST = Argument("Sort the volumes of unknown usage last, instead of by their size")
 
 
@@ -53,7 +52,7 @@ class Module(MgrModule):
         Option("interval", type="secs", default=300, min=1, runtime=True, desc="Pause between two refreshes of a pool or file system"),
         Option("max_rate", type="float", default=100, min=MIN_RATE, runtime=True, desc="Volumes to read per second in all pools"),
         Option("scan_rate", type="int", default=10_000, min=MIN_SCAN_RATE, runtime=True,
-               desc="Object names to list per second in all pools, for images without fast-diff"),
+               desc="Object names to list per second in all pools; a request for one object counts as 25"),
         Option("scan_max_objects", type="int", default=5_000_000, min=0, runtime=True,
                desc="Do not list a pool with more objects than this; its images without fast-diff then have no value"),
         Option("quota_warning_ratio", type="float", default=0, min=0, max=1, runtime=True,
@@ -61,7 +60,7 @@ class Module(MgrModule):
     ]
 
     used, size, snapshots, measured, complete = metrics.USED, metrics.SIZE, metrics.SNAPSHOTS, metrics.MEASURED, metrics.COMPLETE
-    claim, helper, listed = metrics.CLAIM, metrics.HELPER, metrics.LISTED
+    claim, helper, listed, upper_bound = metrics.CLAIM, metrics.HELPER, metrics.LISTED, metrics.UPPER_BOUND
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -128,7 +127,8 @@ class Module(MgrModule):
         if pool:
             _require_known(pool, sorted({*names, *pools.of_file_system}), "a file system, a data pool or a pool with the application rbd")
             names = [name for name in names if name == pool or name in pools.of_file_system.get(pool, [])]
-        return breakdown.table(pools, names, self._read_pool_statistic("stored"))
+        spaces = allocation.read(self.get("df") or {}, self.get("osd_map"), self.get("pg_summary") or {})
+        return breakdown.table(pools, names, spaces)
 
     # The arguments have no examples, because the command lines that the help makes of them would lack -i.
     @CLIReadCommand("volume orphans")
@@ -204,17 +204,17 @@ class Module(MgrModule):
             if self._pace.stopping.wait(0.1):
                 break
 
-    def _read_pool_statistic(self, key: Literal["stored", "objects"]) -> dict[str, int]:
-        return {pool["name"]: pool["stats"][key] for pool in (self.get("df") or {}).get("pools", []) if key in pool["stats"]}
-
-    def _find_scan_limit(self) -> images.ScanLimit:
+    def _find_scan_input(self) -> images.ScanInput:
         try:
-            counts = self._read_pool_statistic("objects")
+            pools = {pool["name"]: pool["stats"] for pool in (self.get("df") or {}).get("pools", [])}
         except Exception as error:
             # The listing itself stops at the limit, so it does not depend on a running ceph-mgr.
-            self.log.info("the number of objects in each pool is unknown: %s", error)
-            counts = {}
-        return images.ScanLimit(int(self._number("scan_max_objects")), counts)
+            self.log.info("the statistics of the pools are unknown: %s", error)
+            pools = {}
+        counts = {name: stats["objects"] for name, stats in pools.items() if "objects" in stats}
+        saved = {name: stats["compress_under_bytes"] - stats["compress_bytes_used"]
+                 for name, stats in pools.items() if "compress_under_bytes" in stats}
+        return images.ScanInput(int(self._number("scan_max_objects")), counts, saved)
 
     def _find_sources(self) -> list[Source]:
         with self._lock:
@@ -236,7 +236,7 @@ class Module(MgrModule):
             # An erasure-coded pool holds only the data of images, which are listed in a replicated pool.
             if pool["type"] == REPLICATED:
                 name = pool["pool_name"]
-                readers["rbd", name, pool["pool"]] = partial(self._read, images.read_pool, name, self._find_scan_limit)
+                readers["rbd", name, pool["pool"]] = partial(self._read, images.read_pool, name, self._find_scan_input)
         data_pools = {}
         for fs in self.get("fs_map")["filesystems"]:
             name, pool_id = fs["mdsmap"]["fs_name"], fs["mdsmap"]["metadata_pool"]

@@ -3,7 +3,7 @@
 import struct
 import time
 from dataclasses import dataclass
-from typing import Any, Generator, Iterator, Mapping, NamedTuple, Optional, Sequence
+from typing import Any, Generator, Iterator, Mapping, NamedTuple, Optional, Sequence, Union
 
 import rados
 
@@ -13,12 +13,39 @@ STAT_COST = 25
 _BATCH = 1000
 # An object map begins with the length and version of its header, and then has the number of objects.
 _MAP_HEADER = struct.Struct("<10xQ")
+# The first object of a map's byte is in its highest bits.
+_MAP_MASKS = (0x40, 0x10, 0x04, 0x01)
+_LISTING_MASKS = tuple(1 << bit for bit in range(8))
+
+
+class ObjectBits(NamedTuple):
+    """A set of objects. Each byte has one object for each of `masks`, and no other bit is set."""
+
+    bits: Union[bytes, bytearray]
+    masks: Sequence[int]
+
+    def indexes_at(self, place: int) -> Iterator[int]:
+        return (place * len(self.masks) + number for number, mask in enumerate(self.masks) if self.bits[place] & mask)
 
 
 class Usage(NamedTuple):
     total: int
     # The part that the image itself no longer has.
     in_snapshots: int
+    current: ObjectBits
+
+
+class _Version(NamedTuple):
+    number: int
+    is_empty: bool
+
+
+class _Run(NamedTuple):
+    """An object in a range of `Layout.states`."""
+
+    object_index: int
+    first: int
+    last: int
 
 
 class TooManyObjects(Exception):
@@ -39,6 +66,10 @@ class Layout:
 
     def count_objects(self, size: int) -> int:
         return -(-size // (self.object_size * self.stripe_count)) * self.stripe_count
+
+    def name_of(self, index: int) -> str:
+        digits = 16 if self.prefix.startswith("rbd_data.") else 12
+        return f"{self.prefix}.{index:0{digits}x}"
 
     def bytes_of(self, index: int, size: int) -> int:
         """An object counts in full, except for the part that lies beyond the end of the image."""
@@ -65,14 +96,22 @@ class Found:
             self._bits[place] |= bit
             self.bytes += self.layout.bytes_of(index, self.layout.states[-1][1])
 
+    @property
+    def objects(self) -> ObjectBits:
+        return ObjectBits(self._bits, _LISTING_MASKS)
+
     def __iter__(self) -> Iterator[int]:
-        return (place * 8 + bit for place, byte in enumerate(self._bits) if byte for bit in range(8) if byte >> bit & 1)
+        objects = self.objects
+        return (index for place, byte in enumerate(self._bits) if byte for index in objects.indexes_at(place))
 
 
-def read_maps(ioctx: Any, image_id: str, layout: Layout) -> Usage:
+def read_maps(ioctx: Any, image_id: str, layout: Layout, data_ioctx: Any) -> Usage:
     """librbd compares only snapshots that have a name, and ceph-csi's are hidden. So this reads the maps' objects itself."""
-    total = current = previous = 0
-    for snapshot, size in layout.states:
+    total = current = present = unchanged = length = 0
+    shared_bytes = []
+    # As few objects as possible that the maps call unchanged, for all pairs of states that share any.
+    runs: list[_Run] = []
+    for state, (snapshot, size) in enumerate(layout.states):
         suffix = "" if snapshot == rados.LIBRADOS_SNAP_HEAD else f".{snapshot:016x}"
         length = (layout.count_objects(size) + 3) // 4
         content = ioctx.read(f"rbd_object_map.{image_id}{suffix}", _MAP_HEADER.size + length)
@@ -80,20 +119,39 @@ def read_maps(ioctx: Any, image_id: str, layout: Layout) -> Usage:
 
         # Each object has two bits: 0 if it is absent, 3 if it is unchanged since the previous snapshot, and otherwise 1 or 2.
         states = int.from_bytes(content[_MAP_HEADER.size:_MAP_HEADER.size + length], "little")
-        mask = int.from_bytes(b"\x55" * length, "little")
-        present = (states | states >> 1) & mask
-        shared = states & states >> 1 & previous
-        total += _add_up(present & ~shared, layout, size)
+        shared = states & states >> 1 & present
+        present = (states | states >> 1) & int.from_bytes(b"\x55" * length, "little")
         current = _add_up(present, layout, size)
-        previous = present
-    return Usage(max(total, current), max(0, total - current))
+        shared_bytes.append(_add_up(shared, layout, size))
+        total += current - shared_bytes[-1]
+
+        first = runs.pop().first if unchanged & shared else state - 1
+        if unchanged := unchanged & shared or shared:
+            place, bit = divmod(unchanged.bit_length() - 1, 8)
+            runs.append(_Run(place * 4 + 3 - bit // 2, first, state))
+
+    total += sum(shared_bytes[state] for state in _find_rollbacks(data_ioctx, layout, runs))
+    return Usage(max(total, current), max(0, total - current), ObjectBits(present.to_bytes(length, "little"), _MAP_MASKS))
+
+
+def _find_rollbacks(ioctx: Any, layout: Layout, runs: list[_Run]) -> Iterator[int]:
+    """Yields the states that follow a rollback, whose maps compare the objects with an older snapshot than the previous one.
+
+    A rollback gives every object a new version, so one object that the maps call unchanged reveals it.
+    """
+    ioctx.set_namespace(layout.namespace)
+    for run in runs:
+        try:
+            versions = _read_versions(ioctx, layout, run)
+        except rados.PermissionError:
+            return  # The key may have been narrowed to the pool that lists the image, which still gives it a value.
+        yield from (state for state, version in versions.items() if versions.get(state - 1, version) != version)
 
 
 def _add_up(objects: int, layout: Layout, size: int) -> int:
     total = bin(objects).count("1") * layout.object_size
     last = layout.count_objects(size) - 1
-    # The first object of a byte is in its highest bits.
-    if last >= 0 and objects >> (last // 4 * 8 + 6 - last % 4 * 2) & 1:
+    if last >= 0 and objects >> last // 4 * 8 & _MAP_MASKS[last % 4]:
         total -= layout.object_size - layout.bytes_of(last, size)
     return total
 
@@ -131,36 +189,41 @@ def list_pool(ioctx: Any, images: Mapping[tuple[str, str], Found], limit: int) -
 
 
 def count_versions(ioctx: Any, found: Found) -> Generator[int, None, Usage]:
-    """A listing omits the copies that snapshots keep of an object, so this asks for its version in each. Yields the cost."""
+    """A listing shows neither the copies that snapshots keep of an object, nor that it is empty. Yields the cost of asking for that."""
     layout = found.layout
     ioctx.set_namespace(layout.namespace)
-    digits = 16 if layout.prefix.startswith("rbd_data.") else 12
     head = len(layout.states) - 1
-    total = current = 0
+    total = 0
+    current = Found(layout)
     for index in found:
-        name = f"{layout.prefix}.{index:0{digits}x}"
-        versions: dict[int, Optional[int]] = {}
-        spans = [(0, head)]
-        while spans:
-            first, last = spans.pop()
-            for state in {first, last} - versions.keys():
-                versions[state] = _read_version(ioctx, name, layout.states[state][0])
-                yield STAT_COST
-            # An object that has the same version in two snapshots also has it in those between them.
-            if last - first > 1 and (versions[first] is None or versions[first] != versions[last]):
-                middle = (first + last) // 2
-                spans += [(first, middle), (middle, last)]
-
-        newest_states = {version: state for state, version in sorted(versions.items()) if version is not None}
+        versions = _read_versions(ioctx, layout, _Run(index, 0, head))
+        yield STAT_COST * len(versions)
+        newest_states = {version: state for state, version in sorted(versions.items()) if version and not version.is_empty}
         total += sum(layout.bytes_of(index, layout.states[state][1]) for state in newest_states.values())
-        current += 0 if versions[head] is None else layout.bytes_of(index, layout.states[head][1])
-    return Usage(total, total - current)
+        if head in newest_states.values():
+            current.add(index)
+    return Usage(total, total - current.bytes, current.objects)
 
 
-def _read_version(ioctx: Any, name: str, snapshot: int) -> Optional[int]:
+def _read_versions(ioctx: Any, layout: Layout, run: _Run) -> dict[int, Optional[_Version]]:
+    """Returns the object's version in the first and last state, and in the states on both sides of each change."""
+    versions: dict[int, Optional[_Version]] = {}
+    spans = [(run.first, run.last)]
+    while spans:
+        first, last = spans.pop()
+        for state in {first, last} - versions.keys():
+            versions[state] = _read_version(ioctx, layout.name_of(run.object_index), layout.states[state][0])
+        # An object that has the same version in two snapshots also has it in those between them.
+        if last - first > 1 and (versions[first] is None or versions[first] != versions[last]):
+            middle = (first + last) // 2
+            spans += [(first, middle), (middle, last)]
+    return versions
+
+
+def _read_version(ioctx: Any, name: str, snapshot: int) -> Optional[_Version]:
     ioctx.set_read(snapshot)
     try:
-        ioctx.stat(name)
+        size, _ = ioctx.stat(name)
     except rados.ObjectNotFound:
         return None
-    return int(ioctx.get_last_version())
+    return _Version(int(ioctx.get_last_version()), is_empty=not size)

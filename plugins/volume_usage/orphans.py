@@ -9,7 +9,8 @@ from typing import Any, NamedTuple, Optional, Union
 from mgrp import Column, Table
 from object_format import ErrorResponse
 
-from .report import Row
+from . import bounds
+from .report import UPPER_BOUND, Row
 from .volume import UUID, Role
 
 _HOW = "pass the output of 'kubectl get pv -o json' with -i FILE"
@@ -36,6 +37,10 @@ def parse(text: Union[str, bytes, None]) -> PersistentVolumes:
     items = document.get("items") if isinstance(document, dict) else None
     if not isinstance(items, list) or not all(_is_persistent_volume(item, document) for item in items):
         raise ErrorResponse(f"the input is not a list of PersistentVolumes; {_HOW}", -errno.EINVAL)
+    metadata = document.get("metadata")
+    if isinstance(metadata, dict) and (metadata.get("continue") or metadata.get("remainingItemCount")):
+        raise ErrorResponse(f"the input is one page of a longer list, so the volumes of the other pages would be reported; {_HOW}",
+                            -errno.EINVAL)
     if not items:
         raise ErrorResponse("the list has no PersistentVolumes, so every volume would be reported; check kubectl's context", -errno.EINVAL)
 
@@ -70,19 +75,24 @@ def require_match(listed: PersistentVolumes, all_rows: list[Row]) -> None:
 
 
 def table(listed: PersistentVolumes, rows: list[Row]) -> Table:
-    volumes = [row for row in rows if row.volume.role is Role.VOLUME and not row.volume.is_trashed]
+    volumes = [row for row in rows if row.volume.role is Role.VOLUME and not (row.volume.is_trashed or row.volume.is_migration_source)]
+    # The PersistentVolume of a replica is at the primary site.
+    replicas = sum(bool(row.volume.is_replica) and not listed.has(row) for row in volumes)
+    volumes = [row for row in volumes if not row.volume.is_replica or listed.has(row)]
     missing = sorted((row for row in volumes if not listed.has(row)), key=lambda row: (-(row.volume.used or 0), row.volume.name))
     unread = [row for row in rows if row.volume.has_failed and row.age is None and not listed.has(row)]
     result = Table(
         ["namespace", "claim", "kind", "pool", "name", Column("used", "bytes"), Column("size", "bytes"), Column("created", "time"),
-         Column("clients", "number"), Column("age", "duration"), "pv", "note"],
+         Column("clients", "number"), Column("age", "duration"), "pv", "note", UPPER_BOUND, "remark"],
         title=f"{len(missing)} of {len(volumes)} ceph-csi volumes are not in this list of {listed.length} PersistentVolumes. "
-              "Another Kubernetes cluster may use them, or the list may be old or filtered.")
+              "Another Kubernetes cluster may use them, or the list may be old or filtered."
+              + (f" {replicas} non-primary mirrored image(s) are not compared." if replicas else ""))
     for row in unread + missing:
         volume, owner = row.volume, row.volume.belongs_to
+        marks = bounds.describe({"used": volume.used_part[1]})
         result.add_row([owner.namespace, owner.claim, row.source.kind, row.source.name, volume.name, volume.used, volume.size,
                         volume.created_at and int(volume.created_at), None if volume.clients is None else len(volume.clients),
-                        row.age, owner.persistent_volume, _describe(row, listed)])
+                        row.age, owner.persistent_volume, _describe(row, listed), marks["upper_bound"], marks["remark"]])
     return result
 
 
@@ -95,6 +105,7 @@ def _describe(row: Row, listed: PersistentVolumes) -> str:
         "not in this list",
         volume.clients and f"open by {', '.join(volume.clients)}",
         volume.clients is None and "its clients are unknown",
+        volume.is_replica is None and "it may be a non-primary mirrored image",
         is_newer and "newer than every PersistentVolume in the list",
         volume.note,
     ]

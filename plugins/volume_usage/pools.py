@@ -4,6 +4,9 @@ from typing import NamedTuple, Optional
 
 from .source import Source
 
+# The type of a pool in the OSD map.
+REPLICATED = 1
+
 
 class Pools(NamedTuple):
     sources: list[Source]

@@ -8,6 +8,7 @@ from typing import Any, Iterable, NamedTuple, Optional
 
 from mgrp import Column, Table
 
+from . import bounds
 from .source import Source
 from .volume import Role, Volume
 
@@ -15,6 +16,7 @@ _USED = Column("used", "bytes")
 _SIZE = Column("size", "bytes")
 _SNAPSHOTS = Column("snapshots", "number")
 _IN_SNAPSHOTS = Column("in_snapshots", "bytes", "IN SNAPSHOTS")
+UPPER_BOUND = Column("upper_bound", title="UPPER BOUND")
 _HIDDEN_SNAPSHOTS = Column("hidden_snapshots", "number", "HIDDEN SNAPSHOTS")
 _LISTING_AGE = Column("listing_age", "duration", "LISTING AGE")
 _DATA_POOL = Column("data_pool", title="DATA POOL")
@@ -88,14 +90,15 @@ def largest(rows: list[Row], limit: int, known_first: bool = False) -> Table:
     if title and known_first and (unknown := sum(row.volume.used is None for row in volumes[limit:])):
         title += f"; the usage of {unknown} others is unknown, and --limit 0 shows why"
     table = Table(["namespace", "claim", "kind", "pool", "name", _USED, _SIZE, Column("full", "percent"), _SNAPSHOTS, _AGE, "pv", "note",
-                   _IN_SNAPSHOTS, _HIDDEN_SNAPSHOTS, _DATA_POOL, _LISTING_AGE, *_OWNER, "remark"], title=title)
+                   _IN_SNAPSHOTS, UPPER_BOUND, _HIDDEN_SNAPSHOTS, _DATA_POOL, _LISTING_AGE, *_OWNER, "remark"], title=title)
     for row in gaps + volumes[:limit or None]:
         source, volume = row
         owner, belongs_to = volume.owner, volume.belongs_to
+        marks = bounds.describe({"used": volume.used_part[1], "in_snapshots": volume.snapshot_part[1]}, volume.remark)
         table.add_row([owner.namespace, owner.claim, source.kind, source.name, volume.name, volume.used, volume.size,
                        row.quota_used, volume.snapshots, row.age, owner.persistent_volume, volume.note,
-                       volume.in_snapshots, volume.hidden_snapshots, volume.data_pool, row.listing_age,
-                       belongs_to.namespace, belongs_to.claim, belongs_to.persistent_volume, volume.remark])
+                       volume.in_snapshots, marks["upper_bound"], volume.hidden_snapshots, volume.data_pool, row.listing_age,
+                       belongs_to.namespace, belongs_to.claim, belongs_to.persistent_volume, marks["remark"]])
     return table
 
 
@@ -111,7 +114,7 @@ def totals(rows: list[Row], by: str) -> Table:
     result: list[dict[str, Any]] = [{**dict(zip(keys, key)), **_add_up(group, unread)} for key, group in groups.items()]
     result.sort(key=lambda total: -total["at_least"])
     sums = [Column("volumes", "number"), _USED, Column("at_least", "bytes", "AT LEAST"), _SIZE, _SNAPSHOTS]
-    return Table([*keys, *sums, _AGE, "note", _IN_SNAPSHOTS, _HIDDEN_SNAPSHOTS, _LISTING_AGE, "remark"], result)
+    return Table([*keys, *sums, _AGE, "note", _IN_SNAPSHOTS, UPPER_BOUND, _HIDDEN_SNAPSHOTS, _LISTING_AGE, "remark"], result)
 
 
 def _group_of(row: Row, by: str) -> tuple[Optional[str], ...]:
@@ -130,12 +133,12 @@ def _add_up(group: list[Row], unread: list[Row]) -> dict[str, Any]:
     volumes = [row.volume for row in group if not row.is_gap]
     gaps = sorted({row.source.name for row in group if row.is_gap} | {row.source.name for row in unread})
     unknown = sum(volume.used is None for volume in volumes)
-    bounds = sum(volume.is_lower_bound for volume in volumes)
+    unmeasured = sum(volume.is_lower_bound for volume in volumes)
 
     def total(values: list[Optional[int]]) -> Optional[int]:
         return None if gaps or None in values else sum(filter(None, values))
 
-    return {
+    result = {
         "volumes": len(volumes),
         "used": total([volume.used for volume in volumes]),
         "at_least": sum(volume.used or 0 for volume in volumes),
@@ -146,8 +149,11 @@ def _add_up(group: list[Row], unread: list[Row]) -> dict[str, Any]:
         "age": max((row.age for row in group if row.age is not None), default=None),
         "listing_age": max((row.listing_age for row in group if row.listing_age is not None), default=None),
         "note": f"incomplete: {', '.join(gaps)}" if gaps else f"usage of {unknown} is unknown" if unknown else None,
-        "remark": f"lower bound: the snapshots of {bounds} are not measured" if bounds else None,
     }
+    used = bounds.causes_of_sum(volume.used_part for volume in volumes)
+    causes = {"used": used, "at_least": used, "in_snapshots": bounds.causes_of_sum(volume.part_for_snapshots for volume in volumes)}
+    remark = f"lower bound: the snapshots of {unmeasured} are not measured" if unmeasured else None
+    return {**result, **bounds.describe({column: each for column, each in causes.items() if result[column] is not None}, remark)}
 
 
 def source_table(sources: Iterable[Source]) -> Table:

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Callable, Generator, Optional
 
 from . import metrics
-from .volume import Count, Listing, Step, Volume, explain
+from .volume import Count, Listing, Sample, Step, Volume, explain
 
 _RETRY_S = 30
 _SILENCE_S = 20
@@ -56,6 +56,7 @@ class Source:
         self._last_activity = time.monotonic()
         self._is_removed = False
         self._counts: dict[str, Count] = {}
+        self._samples: dict[str, Sample] = {}
         self._listing_thread: Optional[threading.Thread] = None
         self._next_listing: Optional[Listing] = None
         # When the running listing began; None if there is none.
@@ -64,7 +65,7 @@ class Source:
     @property
     def volumes(self) -> list[Volume]:
         with self._lock:
-            return [self._with_count(volume) for volume in self._volumes.values()]
+            return [self._with_listing(volume) for volume in self._volumes.values()]
 
     @property
     def is_refreshing(self) -> bool:
@@ -154,6 +155,8 @@ class Source:
                     for step in steps:
                         if isinstance(step, Count):
                             self._store_count(step)
+                        elif isinstance(step, Sample):
+                            self._store_sample(step)
                         elif not pace.wait(step) or self._is_removed:
                             break
             except Exception:
@@ -168,14 +171,22 @@ class Source:
             volume = self._volumes.get(count.name)
             if not volume or volume.listing_prefix != count.prefix:
                 return
-            if count.is_provisional and self._with_count(volume).used is not None:
+            if count.is_provisional and self._with_listing(volume).used is not None:
                 return
             self._counts[count.name] = count
-            metrics.publish(self.kind, self.name, count.apply(volume))
+            metrics.publish(self.kind, self.name, self._with_listing(volume))
 
-    def _with_count(self, volume: Volume) -> Volume:
-        count = self._counts.get(volume.name)
-        return count.apply(volume) if count else volume
+    def _store_sample(self, sample: Sample) -> None:
+        with self._lock:
+            if volume := self._volumes.get(sample.name):
+                self._samples[sample.name] = sample
+                metrics.publish(self.kind, self.name, self._with_listing(volume))
+
+    def _with_listing(self, volume: Volume) -> Volume:
+        if count := self._counts.get(volume.name):
+            volume = count.apply(volume)
+        sample = self._samples.get(volume.name)
+        return sample.apply(volume) if sample else volume
 
     def _store(self, volume: Volume) -> None:
         with self._lock:
@@ -193,10 +204,11 @@ class Source:
             if old and old.listing_prefix != volume.listing_prefix:
                 self._counts.pop(volume.name, None)
             self._volumes[volume.name] = volume
-            metrics.publish(self.kind, self.name, self._with_count(volume))
+            metrics.publish(self.kind, self.name, self._with_listing(volume))
 
     def _keep_only(self, names: set[str]) -> None:
         with self._lock:
             for name in self._volumes.keys() - names:
                 self._counts.pop(name, None)
+                self._samples.pop(name, None)
                 metrics.remove(self.kind, self.name, self._volumes.pop(name))

@@ -67,7 +67,7 @@ def _read_subvolume(fs: Any, base: bytes, name: str, journal: Any, default_pool:
     volume = Volume(name, identity.owner, role=identity.role, created_for=identity.created_for, hidden_snapshots=0,
                     data_pool=_read_pool(fs, base) or default_pool)
     if settings.get("state") == "snapshot-retained":
-        return replace(volume, snapshots=_count_snapshots(fs, base), is_trashed=True, note="deleted, but its snapshots are kept")
+        return replace(volume, snapshots=_count_snapshots(fs, base)[0], is_trashed=True, note="deleted, but its snapshots are kept")
 
     # The data is in a subdirectory, except in subvolumes of Ceph 14.2, whose users can write any .meta file.
     path = settings.get("path", "").encode()
@@ -75,16 +75,18 @@ def _read_subvolume(fs: Any, base: bytes, name: str, journal: Any, default_pool:
         path, settings = base, {}
 
     state = settings.get("state", "complete")
-    snapshots = _count_snapshots(fs, base if settings.get("version") == "2" else path)
+    snapshots, of_parents = _count_snapshots(fs, base if settings.get("version") == "2" else path)
+    holders = "its snapshots" if snapshots else "the snapshots of a parent directory" if of_parents else None
     return replace(
         volume,
         used=_read_number(fs, path, "ceph.dir.rbytes"),
         size=_read_number(fs, path, "ceph.quota.max_bytes") or None,
         snapshots=snapshots,
-        in_snapshots=None if snapshots else 0,
+        in_snapshots=None if holders else 0,
+        has_parent_snapshots=bool(of_parents),
         data_pool=_read_pool(fs, path) or volume.data_pool,
         created_at=_read_creation(fs, base) if identity.role is Role.VOLUME else None,
-        remark="lower bound: CephFS does not report what only its snapshots hold" if snapshots else None,
+        remark=f"lower bound: CephFS does not report what only {holders} hold" if holders else None,
         note=None if state == "complete" else f"clone is {state}")
 
 
@@ -116,9 +118,11 @@ def _read_meta(fs: Any, base: bytes) -> tuple[dict[str, str], dict[str, str]]:
     return dict(meta["GLOBAL"]), dict(meta["USER_METADATA"])
 
 
-def _count_snapshots(fs: Any, path: bytes) -> int:
-    # A name that begins with an underscore is a snapshot of a parent directory.
-    return sum(not name.startswith(b"_") for name in _list_directories(fs, path + b"/.snap"))
+def _count_snapshots(fs: Any, path: bytes) -> tuple[int, int]:
+    """Returns the directory's own snapshots, and those of its parents, whose names begin with an underscore."""
+    names = _list_directories(fs, path + b"/.snap")
+    of_parents = sum(name.startswith(b"_") for name in names)
+    return len(names) - of_parents, of_parents
 
 
 def _read_number(fs: Any, path: bytes, attribute: str) -> Optional[int]:

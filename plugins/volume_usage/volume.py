@@ -7,6 +7,8 @@ from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from typing import Callable, Generator, NamedTuple, Optional, Union
 
+from .bounds import Cause, Part, causes_of_sum
+
 UUID = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 IN_TRASH = "in the trash"
 
@@ -67,6 +69,18 @@ class Volume:
     listed_at: Optional[float] = None
     # The traceback of the failure, for the log.
     trace: Optional[str] = None
+    # The prefix of an image's objects. It distinguishes the image from a later one with the same name.
+    object_prefix: Optional[str] = None
+    # Why the current data may take less space than its objects suggest.
+    data_cause: Optional[Cause] = None
+    has_clones: bool = False
+    has_journal: bool = False
+    # Whether a snapshot of a directory above the subvolume includes it.
+    has_parent_snapshots: bool = False
+    # Ceph keeps this image in the trash, but it has the data of a live volume.
+    is_migration_source: bool = False
+    # Whether it is a non-primary mirrored image; None if that cannot be read.
+    is_replica: Optional[bool] = False
 
     @property
     def belongs_to(self) -> Owner:
@@ -78,7 +92,25 @@ class Volume:
 
     @property
     def is_lower_bound(self) -> bool:
-        return self.used is not None and self.in_snapshots is None and bool(self.snapshots)
+        return self.used is not None and self.in_snapshots is None and bool(self.snapshots or self.has_parent_snapshots)
+
+    @property
+    def current_part(self) -> Part:
+        return (self.used or 0) - (self.in_snapshots or 0), frozenset([self.data_cause] if self.data_cause else [])
+
+    @property
+    def snapshot_part(self) -> Part:
+        return self.in_snapshots or 0, frozenset([Cause.SNAPSHOTS] if self.in_snapshots else [])
+
+    @property
+    def used_part(self) -> Part:
+        causes = causes_of_sum([self.current_part, self.snapshot_part])
+        return self.used or 0, causes | {Cause.CLONES} if self.has_clones and self.used else causes
+
+    @property
+    def part_for_snapshots(self) -> Part:
+        """What a total counts as snapshots, which includes all of the image of a VolumeSnapshot."""
+        return self.used_part if self.role is Role.SNAPSHOT else self.snapshot_part
 
 
 class Count(NamedTuple):
@@ -101,8 +133,23 @@ class Count(NamedTuple):
         return replace(volume, used=self.used, in_snapshots=self.in_snapshots, note=note, remark=self.remark, listed_at=self.listed_at)
 
 
-# A listing yields counts, and the cost of each of its steps, in listed objects.
-Listing = Callable[[], Generator[Union[Count, int], None, None]]
+class Sample(NamedTuple):
+    """Whether an image's current objects, which add up to `size`, are full. They are if there is no cause."""
+
+    name: str
+    prefix: str
+    size: int
+    cause: Optional[Cause]
+
+    def apply(self, volume: Volume) -> Volume:
+        # Objects that were full do not show that those of a later refresh are.
+        is_valid = volume.object_prefix == self.prefix and (self.cause or volume.current_part[0] == self.size)
+        return replace(volume, data_cause=self.cause) if is_valid else volume
+
+
+# A listing yields counts, samples, and the cost of each of its steps, in listed objects.
+ListingStep = Union[Count, Sample, int]
+Listing = Callable[[], Generator[ListingStep, None, None]]
 # A refresh yields volumes, and then a listing if some of them need one.
 Step = Union[Volume, Listing]
 

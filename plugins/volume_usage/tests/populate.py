@@ -4,6 +4,7 @@
     populate.py expect          [used, size, snapshots] by POOL/NAME, from `rbd du` and `fs subvolume info`
     populate.py delete COUNT    deletes the plain volumes among the first COUNT, from the last to the first
     populate.py write IMAGE     writes the first 8 MiB of an image
+    populate.py call NAME PATH  calls mkdir or rmdir in the file system
 """
 
 import json
@@ -149,5 +150,12 @@ def write(name):
         image.write(b"x" * 8 * MIB, 0)
 
 
+def call(name, path):
+    fs = cephfs.LibCephFS(rados_inst=cluster)
+    fs.mount()
+    getattr(fs, name)(path, *([0o755] if name == "mkdir" else []))
+    fs.shutdown()
+
+
 arguments = [int(argument) if argument.isdigit() else argument for argument in sys.argv[2:]]
-{"create": create, "expect": expect, "delete": delete, "write": write}[sys.argv[1]](*arguments)
+{"create": create, "expect": expect, "delete": delete, "write": write, "call": call}[sys.argv[1]](*arguments)

@@ -30,7 +30,11 @@ mon_allow_pool_delete = true
 paxos_propose_interval = 0.05
 paxos_min_wait = 0.01
 mgr_stats_period = 1
+mgr_tick_period = 1
 rbd_default_clone_format = 2
+bluestore_min_alloc_size = 4096
+osd_snap_trim_sleep_hdd = 0
+osd_mclock_skip_benchmark = true
 osd_class_dir = /usr/lib/x86_64-linux-gnu/rados-classes
 """
 KEYS = [
@@ -58,17 +62,19 @@ class Cluster:
         self.environment = {**os.environ, "PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}
         self.hosts = []
 
-    def start(self):
+    def start(self, osds=1, settings=""):
+        """`settings` are environment variables of real-cluster.sh."""
         shutil.copy(SCRIPT, self.folder)
-        for program in ("populate.py", "csi_sequence.py", "large_pool.py"):
+        for program in ("populate.py", "csi_sequence.py", "large_pool.py", "bluestore_sequence.py"):
             shutil.copy(Path(__file__).with_name(program), self.folder)
         self.guard = subprocess.Popen([SCRIPT, "guard", self.folder, str(os.getpid())], start_new_session=True,
                                       stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        self.shell(f"GLOBAL_LINES={shlex.quote(CONFIGURATION)} ./{SCRIPT.name} up . 42000 1")
+        self.shell(f"{settings} GLOBAL_LINES={shlex.quote(CONFIGURATION)} ./{SCRIPT.name} up . 42000 {osds}")
         for command in KEYS:
             self.ceph(command)
         (self.folder / "sidecar.keyring").chmod(0o600)
-        eventually(lambda: "up:active" in self.ceph("mds stat"))
+        if "NO_MDS" not in settings:
+            eventually(lambda: "up:active" in self.ceph("mds stat"))
         self.shell("timeout 120 bash -c 'until ceph fs volume ls &> /dev/null; do sleep 1; done'")
 
     def remove(self):
@@ -122,11 +128,14 @@ class Cluster:
 class ClusterTests(unittest.TestCase):
     """The tests of a subclass share a cluster of its RELEASE, which its `populate` fills."""
 
+    OSDS = 1
+    SETTINGS = ""
+
     @classmethod
     def setUpClass(cls):
         require_release(cls.RELEASE)
         cls.cluster = Cluster(cls.RELEASE)
         cls.addClassCleanup(cls.cluster.remove)
-        cls.cluster.start()
+        cls.cluster.start(cls.OSDS, cls.SETTINGS)
         cls.populate()
         cls.cluster.start_sidecar()

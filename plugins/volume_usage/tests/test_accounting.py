@@ -1,14 +1,10 @@
-"""The breakdown of a pool, the comparison with PersistentVolumes, and the counting of objects. These tests need no Ceph."""
+"""The breakdown of a pool and the comparison with PersistentVolumes. These tests need no Ceph."""
 
 import errno
 import json
-import struct
 import sys
-import unittest
 import uuid
 from pathlib import Path
-from types import SimpleNamespace
-from unittest import mock
 
 PLUGIN = Path(__file__).resolve().parents[1]
 SDK = PLUGIN.parents[1] / "plugin-sdk/python"
@@ -17,12 +13,13 @@ sys.path.append(str(SDK / "standins"))
 
 from object_format import ErrorResponse  # noqa: E402
 from test_report import SHOP, SourceTests, rows_of  # noqa: E402
-from volume_usage import breakdown, objects, orphans, report  # noqa: E402
+from volume_usage import allocation, breakdown, orphans, report  # noqa: E402
+from volume_usage.allocation import Space  # noqa: E402
+from volume_usage.bounds import Cause  # noqa: E402
 from volume_usage.pools import Pools  # noqa: E402
 from volume_usage.volume import Role, Volume  # noqa: E402
 
 MIB = 1024 * 1024
-HEAD = -2
 
 
 def image(name, used, in_snapshots=0, data_pool="kube", **more):
@@ -38,9 +35,16 @@ def list_of(*specs):
 
 
 class BreakdownTests(SourceTests):
-    def account(self, pool, stored, *refreshes):
+    def row(self, pool, spaces, *refreshes):
         pools = Pools([self.refreshed("rbd", "kube", *refreshes)], rbd=frozenset(["kube", "coded"]))
-        row = rows_of(breakdown.table(pools, [pool], {pool: stored * MIB} if stored else {}))[0]
+        return rows_of(breakdown.table(pools, [pool], spaces))[0]
+
+    def marked(self, allocated, *volumes):
+        row = self.row("kube", {"kube": Space(1000 * MIB, allocated and allocated * MIB, None)}, volumes)
+        return row["upper_bound"], row["remark"]
+
+    def account(self, pool, stored, *refreshes):
+        row = self.row(pool, {pool: Space(stored * MIB, None, None)} if stored else {}, *refreshes)
         return [row[key] and row[key] // MIB for key in ("volumes", "snapshots", "trash", "remainder", "excess")], row["note"]
 
     def test_each_byte_is_in_one_part_of_the_pool_that_holds_it(self):
@@ -61,6 +65,58 @@ class BreakdownTests(SourceTests):
         parts, note = self.account("kube", 10, [image("a", None)])
         self.assertEqual([None, None, None, 10, 0], parts)
         self.assertIn("1 volume(s) is unknown", note)
+
+    def test_snapshots_are_an_upper_bound_next_to_what_the_allocation_leaves_for_them(self):
+        self.assertEqual(("snapshots", "by the pool's allocation, the snapshots take about 1.0 MiB or less; "
+                          f"upper bound: {Cause.SNAPSHOTS.value}"), self.marked(65, image("a", 384, 320)))
+        for allocated in (384, None):
+            self.assertEqual(("snapshots", f"upper bound: {Cause.SNAPSHOTS.value}"), self.marked(allocated, image("a", 384, 320)))
+
+    def test_a_sparse_volume_leaves_all_of_the_allocation_to_the_snapshots(self):
+        self.assertIn("about 65.0 MiB", self.marked(65, image("a", 384, 320, data_cause=Cause.SPARSE))[1])
+
+    def test_only_the_parts_with_a_cause_are_marked(self):
+        self.assertEqual((None, None), self.marked(100, image("a", 90), image("b", 10, is_trashed=True)))
+        self.assertEqual("volumes", self.marked(95, image("a", 90, data_cause=Cause.SPARSE), image("b", 10, is_trashed=True))[0])
+        self.assertEqual("trash", self.marked(100, image("a", 90, has_clones=True), image("b", 10, is_trashed=True, has_clones=True))[0])
+
+    def test_parts_that_exceed_the_allocation_are_marked_without_another_cause(self):
+        self.assertEqual(("volumes", f"upper bound: {Cause.ALLOCATION.value}"), self.marked(50, image("a", 90)))
+
+    def test_a_degraded_pool_keeps_its_parts_but_has_no_remainder(self):
+        row = self.row("kube", {"kube": Space(64 * MIB, None, "degraded")}, [image("a", 32)])
+
+        self.assertEqual([32 * MIB, None, None, "degraded"], [row[key] for key in ("volumes", "remainder", "excess", "note")])
+
+    def test_a_journal_is_the_first_cause_of_a_remainder_only_if_there_is_one(self):
+        self.assertIn("can be the journals of 1 image(s), ", self.account("kube", 20, [image("a", 4, has_journal=True)])[1])
+        self.assertNotIn("journal", self.account("kube", 20, [image("a", 4)])[1])
+
+
+class AllocationTests(SourceTests):
+    def read(self, states, stats=None, **pool):
+        osd_map = {"pools": [{"pool": 7, "pool_name": "kube", "type": 1, "size": 3, "erasure_code_profile": "", **pool}],
+                   "erasure_code_profiles": {"wide": {"k": "4", "m": "2"}}}
+        df = {"pools": [{"id": 7, "stats": stats or {"stored": 500, "bytes_used": 300}}]}
+        return allocation.read(df, osd_map, {"by_pool": {"7": states, "8": {"down": 1}}})["kube"]
+
+    def test_the_allocation_is_that_before_replication(self):
+        clean = {"active+clean": 1, "active+clean+scrubbing+deep": 1, "active+clean+snaptrim": 1}
+
+        self.assertEqual(Space(500, 100, None), self.read(clean))
+        self.assertEqual(Space(500, 200, None), self.read(clean, type=3, size=6, erasure_code_profile="wide"))
+
+    def test_the_allocation_is_unknown_if_ceph_only_repeats_the_stored_bytes(self):
+        same = {"stored": 300, "bytes_used": 300}
+
+        self.assertEqual([None, 300], [self.read({"active+clean": 1}, same, size=size).allocated for size in (3, 1)])
+
+    def test_a_pool_with_any_pg_that_is_not_clean_or_not_reported_has_a_problem(self):
+        for state in ("active+undersized+degraded", "active+undersized", "active+remapped+backfilling", "stale+active+clean", "unknown"):
+            space = self.read({"active+clean": 9, state: 1})
+            self.assertEqual((500, None), space[:2])
+            self.assertIn(f"1 PG(s) are not clean, such as {state};", space.problem)
+        self.assertIn("has not reported", self.read(None).problem)
 
 
 class OrphanTests(SourceTests):
@@ -83,6 +139,26 @@ class OrphanTests(SourceTests):
             with self.subTest(text and text[:20]), self.assertRaises(ErrorResponse):
                 orphans.parse(text)
 
+    def test_one_page_of_a_longer_list_is_refused_and_a_whole_list_is_not(self):
+        def with_metadata(metadata):
+            return json.dumps({**json.loads(list_of({})), "metadata": metadata})
+
+        for metadata in ({"continue": "eyJ2Ijo"}, {"remainingItemCount": 10}):
+            with self.assertRaisesRegex(ErrorResponse, "one page"):
+                orphans.parse(with_metadata(metadata))
+        for metadata in ({"resourceVersion": ""}, {"continue": "", "remainingItemCount": 0}, None):
+            self.assertEqual(1, orphans.parse(with_metadata(metadata)).length)
+
+    def test_a_replica_and_the_source_of_a_migration_are_not_orphans(self):
+        kinds = {4: {"is_replica": True}, 5: {"is_migration_source": True}, 6: {"is_replica": None, "data_cause": Cause.SPARSE}}
+        rows = self.rows(*(image(name_of(number), 9, role=Role.VOLUME, clients=(), **kind) for number, kind in kinds.items()))
+
+        table = orphans.table(orphans.parse(list_of(*({"rbd": {"image": name_of(number)}} for number in (1, 2, 3)))), rows)
+
+        self.assertEqual([(name_of(6), "not in this list; it may be a non-primary mirrored image", "used")],
+                         [(row["name"], row["note"], row["upper_bound"]) for row in rows_of(table)])
+        self.assertRegex(table.to_wire()["title"], r"^1 of 4 .* 1 non-primary mirrored image\(s\) are not compared")
+
     def test_a_list_that_windows_has_saved_reads_like_a_clean_one(self):
         text = list_of({"csi": {"volumeHandle": name_of(9)}})
         for saved in ("\ufeff" + text + "\r\n", text.encode("utf-16")):
@@ -96,38 +172,3 @@ class OrphanTests(SourceTests):
             with self.assertRaises(ErrorResponse) as refusal:
                 orphans.require_match(listed, rows)
             self.assertEqual(-code, refusal.exception.format_response()[0])
-
-
-class Absent(Exception):
-    pass
-
-
-class ObjectTests(unittest.TestCase):
-    def setUp(self):
-        patch = mock.patch.object(objects, "rados", SimpleNamespace(
-            LIBRADOS_SNAP_HEAD=HEAD, LIBRADOS_ALL_NSPACES="\1", ObjectNotFound=Absent))
-        patch.start()
-        self.addCleanup(patch.stop)
-        self.found = objects.Found(objects.Layout("kube", "", "rbd_data.a", 10, 1, [(1, 35), (2, 35), (HEAD, 35)]))
-
-    def list(self, names, limit=100, error=Absent):
-        listing = iter([SimpleNamespace(key=name, nspace="") for name in names])
-        ioctx = mock.Mock(**{"list_objects.return_value": listing, "stat.side_effect": error})
-        return sum(objects.list_pool(ioctx, {("", "rbd_data.a"): self.found}, limit))
-
-    def test_object_maps_count_each_version_once_and_the_last_object_up_to_the_end(self):
-        maps = {".0000000000000001": 0b01_01_00_00, ".0000000000000002": 0b11_01_00_01, "": 0b11_00_00_11}
-        ioctx = SimpleNamespace(read=lambda name, _: struct.pack("<10xQB", 4, maps[name[len("rbd_object_map.a"):]]))
-
-        self.assertEqual((35, 20), objects.read_maps(ioctx, "a", self.found.layout))
-
-    def test_a_listing_counts_only_the_objects_of_the_image(self):
-        names = ["rbd_data.a.0", "rbd_data.a.3", "rbd_data.a.3", "rbd_data.a.ffffffffffff", "rbd_data.a.x", "rbd_data.b.1", "other"]
-
-        self.assertEqual((7, 15, [0, 3]), (self.list(names), self.found.bytes, list(self.found)))
-
-    def test_a_listing_that_is_too_long_or_has_failed_silently_gives_no_count(self):
-        self.assertRaises(objects.TooManyObjects, self.list, ["a", "b"], limit=1)
-        self.assertRaises(PermissionError, self.list, [], error=PermissionError)
-        with mock.patch.object(objects.time, "monotonic", side_effect=[0, objects.OSD_TIMEOUT_S]):
-            self.assertRaises(TimeoutError, self.list, [])

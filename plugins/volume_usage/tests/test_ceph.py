@@ -79,7 +79,21 @@ class Ceph16Tests(ClusterTests):
 
         row = self.refresh()["rbd/late"]
 
-        self.assertEqual((4 * MIB, None, "needs 'rbd object-map rebuild'"), (row["used"], row["note"], row["remark"]))
+        self.assertEqual((4 * MIB, None, "used"), (row["used"], row["note"], row["upper_bound"]))
+        self.assertRegex(row["remark"], "^needs 'rbd object-map rebuild'; upper bound: .* holes")
+
+    def test_a_snapshot_of_a_parent_directory_makes_a_subvolume_a_lower_bound(self):
+        self.cluster.ceph("fs subvolumegroup create cephfs held")
+        self.cluster.ceph("fs subvolume create cephfs data --group_name held")
+        self.addCleanup(self.cluster.ceph, "fs subvolume rm cephfs data --group_name held")
+        self.assertEqual(0, self.refresh()["cephfs/held/data"]["in_snapshots"])
+        self.cluster.shell("python3 populate.py call mkdir /volumes/held/.snap/all")
+        self.addCleanup(self.cluster.shell, "python3 populate.py call rmdir /volumes/held/.snap/all")
+
+        row = self.refresh()["cephfs/held/data"]
+
+        self.assertEqual((0, None), (row["snapshots"], row["in_snapshots"]))
+        self.assertRegex(row["remark"], "^lower bound: .* parent directory")
 
     def test_striped_images_and_those_of_format_1_are_counted_with_their_snapshots(self):
         kinds = {"striped": "--image-feature layering --stripe-unit 1M --stripe-count 2", "ancient": "--image-format 1"}

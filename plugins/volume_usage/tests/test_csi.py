@@ -8,6 +8,7 @@ import shutil
 import socket
 import subprocess
 import unittest
+import uuid
 from urllib.parse import urlencode
 from urllib.request import ProxyHandler, build_opener
 
@@ -139,6 +140,24 @@ class Csi16Tests(ClusterTests):
         self.assertEqual({name: 0 for name in missing}, {row["name"]: row["clients"] for row in rows})
         self.assertTrue(all(row["created"] for row in rows))
 
+    def test_only_a_primary_mirrored_image_can_be_an_orphan_and_a_journal_is_named(self):
+        self.cluster.shell("rbd mirror pool enable kube image")
+        names = {(mode, role): f"csi-vol-{uuid.uuid4()}" for mode in ("journal", "snapshot") for role in ("primary", "replica")}
+        self.cluster.shell("rbd mirror pool peer add kube client.peer@other")
+        for (mode, role), name in names.items():
+            self.cluster.shell(f"rbd create -s 8 kube/{name}; rbd mirror image enable kube/{name} {mode}")
+            self.addCleanup(self.cluster.shell, f"rbd mirror image disable --force kube/{name}; rbd rm kube/{name}")
+            if role == "replica":
+                self.cluster.shell(f"rbd mirror image demote kube/{name}")
+        items = [{"kind": "PersistentVolume", "spec": {"rbd": {"image": name}}} for name in self.expected["volumes"]]
+        (self.cluster.folder / "pv.json").write_text(json.dumps({"kind": "List", "items": items}))
+        rows = self.refresh()
+
+        orphans = json.loads(self.cluster.sidecar("volume orphans -i pv.json -f json"))
+
+        self.assertEqual({name for (_, role), name in names.items() if role == "primary"}, {row["name"] for row in orphans})
+        self.assertEqual(["its journal is not counted", None], [rows[names[mode, "primary"]]["remark"] for mode in ("journal", "snapshot")])
+
     def test_a_pool_above_the_limit_is_not_listed_and_the_remark_names_the_option(self):
         self.cluster.sidecar("config set mgr mgr/volume_usage/scan_max_objects 5")
         self.addCleanup(self.cluster.sidecar, "config rm mgr mgr/volume_usage/scan_max_objects")
@@ -158,6 +177,8 @@ class Csi16Tests(ClusterTests):
 
         rows = self.refresh()
 
+        self.assertEqual([(None, "source of a live migration")],
+                         [(row["note"], row["remark"]) for name, row in rows.items() if name.startswith("moving@trash-")])
         self.assertEqual(["damaged"], [name for name, row in rows.items() if row["used"] is None])
         self.assertLess(self.expected["images"].keys(), rows.keys())
         self.assertIn("'damaged' cannot be read", self.cluster.sidecar("module logs volume_usage"))
@@ -199,6 +220,7 @@ class Csi16Tests(ClusterTests):
         # A claim has one series of each released metric, although it has helper images.
         claims = evaluate('ceph_module_volume_usage_size_bytes{pv!=""}')
         self.assertEqual(len(claims), len({labels["pv"] for labels in claims}))
+        self.assertTrue(evaluate('ceph_module_volume_usage_used_upper_bound_info{cause=~".*snapshots.*"}'))
         helpers = evaluate("ceph_module_volume_usage_rbd_helper_info")
         self.assertTrue({labels["owner_pv"] for labels in helpers} & {labels["pv"] for labels in claims})
         eventually(lambda: evaluate('ceph_module_volume_usage_listed_timestamp_seconds{pool="kube"}'))

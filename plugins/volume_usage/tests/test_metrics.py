@@ -3,6 +3,7 @@ from unittest import mock
 
 from test_accounting import image
 from volume_usage import metrics
+from volume_usage.bounds import Cause
 from volume_usage.volume import Owner, Role, Volume
 
 
@@ -33,6 +34,20 @@ class SeriesTests(unittest.TestCase):
             self.assertEqual(set(), gauges["CLAIM"].series)
             metrics.remove("rbd", "kube", helper)
             self.assertEqual(set(), gauges["HELPER"].series)
+
+    def test_an_upper_bound_has_one_series_with_its_current_causes(self):
+        gauges = {name: FakeGauge() for name in ("USED", "SIZE", "SNAPSHOTS", "MEASURED", "CLAIM", "UPPER_BOUND")}
+
+        def causes_after(change, volume):
+            change("rbd", "kube", volume)
+            return [dict(labels)["cause"] for labels in gauges["UPPER_BOUND"].series]
+
+        with mock.patch.multiple(metrics, _volumes=set(), _claims={}, _causes={}, **gauges):
+            self.assertEqual(["not_sampled"], causes_after(metrics.publish, image("a", 8, data_cause=Cause.NOT_SAMPLED)))
+            self.assertEqual([], causes_after(metrics.publish, image("a", 8)))
+            self.assertEqual(["sparse"], causes_after(metrics.publish, image("a", 8, data_cause=Cause.SPARSE)))
+            self.assertEqual(["clones,snapshots"], causes_after(metrics.publish, image("a", 8, 4, has_clones=True)))
+            self.assertEqual([], causes_after(metrics.remove, image("a", 8)))
 
     def test_claim_series_give_way_to_the_series_of_volumes(self):
         gauges = {name: FakeGauge() for name in ("USED", "SIZE", "SNAPSHOTS", "MEASURED", "CLAIM")}

@@ -3,6 +3,7 @@
 import sys
 import threading
 import unittest
+from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
@@ -11,8 +12,9 @@ SDK = PLUGIN.parents[1] / "plugin-sdk/python"
 sys.path[:0] = [str(SDK), str(PLUGIN.parent)]
 
 from volume_usage import report, source  # noqa: E402
+from volume_usage.bounds import Cause  # noqa: E402
 from volume_usage.source import Pace, Source  # noqa: E402
-from volume_usage.volume import Count, Owner, Role, Volume, unreadable  # noqa: E402
+from volume_usage.volume import Count, Owner, Role, Sample, Volume, unreadable  # noqa: E402
 
 SHOP = Owner("shop", "orders", "pvc-1")
 
@@ -154,6 +156,50 @@ class ReportTests(SourceTests):
                 pace.wait()
 
         self.assertEqual([0, 0.25, 0.5], [call.args[0] for call in pace.stopping.wait.call_args_list])
+
+
+class UpperBoundTests(SourceTests):
+    UNSAMPLED = Volume("a", SHOP, 100, 200, 0, in_snapshots=0, object_prefix="rbd_data.a", data_cause=Cause.NOT_SAMPLED)
+
+    def rows(self, *volumes):
+        return report.select([self.refreshed("rbd", "rbd", volumes)], None, None)
+
+    def cause_after(self, sample, *later):
+        return self.refreshed("rbd", "rbd", [self.UNSAMPLED, lambda: (step for step in [sample])], *later).volumes[0].data_cause
+
+    def test_a_row_names_its_upper_bounds_and_their_causes(self):
+        for changes, columns, causes in (
+                ({}, None, []),
+                ({"used": 0, "data_cause": Cause.NOT_SAMPLED, "has_clones": True}, None, []),
+                ({"data_cause": Cause.SPARSE}, "used", [Cause.SPARSE]),
+                ({"has_clones": True}, "used", [Cause.CLONES]),
+                ({"in_snapshots": 1}, "in_snapshots", [Cause.SNAPSHOTS]),
+                ({"in_snapshots": 50, "data_cause": Cause.SPARSE}, "used, in_snapshots", [Cause.SPARSE, Cause.SNAPSHOTS])):
+            with self.subTest(changes):
+                row, = rows_of(report.largest(self.rows(Volume("a", **{"used": 100, "in_snapshots": 0, **changes})), 0))
+                remark = "upper bound: " + "; ".join(cause.value for cause in causes) if causes else None
+                self.assertEqual((columns, remark, None), (row["upper_bound"], row["remark"], row["note"]))
+
+    def test_a_total_is_marked_unless_its_upper_bounds_are_a_negligible_part(self):
+        def marked(*others):
+            return rows_of(report.totals(self.rows(self.UNSAMPLED, *others), "pool"))[0]["upper_bound"]
+
+        self.assertEqual("used, at_least", marked(Volume("b", used=1000, in_snapshots=0)))
+        self.assertIsNone(marked(Volume("b", used=10_000, in_snapshots=0)))
+        self.assertEqual("at_least", marked(Volume("unknown")))
+
+    def test_a_sample_clears_the_mark_only_of_the_objects_that_it_has_seen(self):
+        full = Sample("a", "rbd_data.a", 100, None)
+
+        self.assertIsNone(self.cause_after(full))
+        self.assertEqual(Cause.NOT_SAMPLED, self.metrics.publish.call_args_list[0].args[2].data_cause)
+        self.assertIsNone(self.metrics.publish.call_args.args[2].data_cause)
+        self.assertIsNone(self.cause_after(full, [self.UNSAMPLED]))
+        for later in (replace(self.UNSAMPLED, used=150), replace(self.UNSAMPLED, object_prefix="rbd_data.b")):
+            self.assertEqual(Cause.NOT_SAMPLED, self.cause_after(full, [later]))
+
+    def test_a_sparse_image_keeps_its_cause_while_it_grows(self):
+        self.assertEqual(Cause.SPARSE, self.cause_after(Sample("a", "rbd_data.a", 100, Cause.SPARSE), [replace(self.UNSAMPLED, used=150)]))
 
 
 class ListingTests(SourceTests):
