@@ -153,20 +153,21 @@ public sealed class KeyTests
     }
 
     [Theory]
-    [InlineData("PATCH", "cluster/osd_config", """{"noup": true}""", "osd set")]
-    [InlineData("POST", "cluster/pool", """{"name": "new", "pg_num": 8}""", "osd pool create")]
-    [InlineData("PATCH", "cluster/pool/2", """{"size": 2, "min_size": 1}""", "osd pool set")]
-    [InlineData("DELETE", "cluster/pool/2", null, "osd pool delete")]
-    [InlineData("PATCH", "cluster/osd/0", """{"in": false}""", "osd out")]
-    [InlineData("POST", "cluster/osd/0/command/scrub", null, "osd scrub")]
-    [InlineData("POST", "command/webhook/add", """{"url": "x"}""", "webhook add")]
-    public async Task Every_change_names_its_key_in_the_audit_log(string method, string path, string? body, string prefix)
+    [InlineData("PATCH", "cluster/osd_config", """{"noup": true}""", "'osd set' key=noup")]
+    [InlineData("POST", "cluster/pool", """{"name": "new", "pg_num": 8}""", "'osd pool create' pool=new pg_num=8 pgp_num=8")]
+    [InlineData("PATCH", "cluster/pool/2", """{"size": 2}""", "'osd pool set' pool=data var=size val=2")]
+    [InlineData("DELETE", "cluster/pool/2", null, "'osd pool delete' pool=data pool2=data yes_i_really_really_mean_it=true")]
+    [InlineData("PATCH", "cluster/osd/0", """{"in": false}""", "'osd out' ids=0")]
+    [InlineData("POST", "cluster/osd/0/command/scrub", null, "'osd scrub' who=0")]
+    [InlineData("POST", "command/webhook/add", """{"url": "http://a:b@c", "tags": ["x", "y"]}""", "'webhook add' url=*** tags=x,y")]
+    public async Task Every_change_names_its_key_and_its_target_in_the_audit_log(string method, string path, string? body, string command)
     {
         await using var rest = await StartAsync();
 
         await rest.SendAsync(method, path, body);
 
-        Assert.Equal([$"[info] rest: key 'ada' sends '{prefix}'"], rest.Host.ClusterLog);
+        var sent = rest.Host.ClusterLog.Where(static line => !line.Contains("failed with error", StringComparison.Ordinal));
+        Assert.Equal([$"[info] rest: key 'ada' sends {command}"], sent);
     }
 
     [Theory]

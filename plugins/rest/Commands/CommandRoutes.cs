@@ -68,7 +68,8 @@ internal static class CommandRoutes
         var map = HttpMethods.IsPost(context.Request.Method) ? await RequestBody.ReadObjectAsync(context) : [];
         prefix = prefix.Length > 0 ? prefix : map.Text("prefix") ?? throw ProblemException.BadRequest(
             "no command given; send {\"prefix\": \"fs status\"}, or POST /api/v2/command/fs/status");
-        var isAudited = false;
+        var audit = new AuditLog(host);
+        string? audited = null;
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
             var (catalog, command) = await find(prefix);
@@ -85,10 +86,10 @@ internal static class CommandRoutes
             }
 
             // The declared permission is not enough to decide this, because some of Ceph's read commands make changes.
-            if (!ReadOnlyAccess.Allows(command) && !isAudited)
+            if (!ReadOnlyAccess.Allows(command) && audited is null)
             {
-                await new AuditLog(host).RecordAsync(context, prefix);
-                isAudited = true;
+                audited = await DescribeAsync(catalog, command, request, context.RequestAborted);
+                await audit.RecordAsync(context, audited);
             }
 
             var input = request.Text("inbuf") ?? "";
@@ -97,6 +98,11 @@ internal static class CommandRoutes
             var isStale = reply.Code == StaleErrno && command.Tag is { } tag && reply.Status.Contains(tag, StringComparison.Ordinal);
             if (!isStale)
             {
+                if (audited is not null && !reply.IsSuccess)
+                {
+                    await audit.RecordFailureAsync(context, audited, reply.Code);
+                }
+
                 await WriteAsync(context, prefix, reply);
                 return;
             }
@@ -105,6 +111,21 @@ internal static class CommandRoutes
         }
 
         throw new ProblemException(StatusCodes.Status503ServiceUnavailable, $"the module of '{prefix}' is being reloaded; try again");
+    }
+
+    /// <summary>The command for the audit log, with the declared arguments that were given.</summary>
+    private static async Task<string> DescribeAsync(
+        CommandCatalog catalog, CommandDescription command, JsonObject request, CancellationToken cancellationToken)
+    {
+        var names = command.Arguments.Select(static argument => argument.Name).ToList();
+
+        // An upgrade of the module may have made an argument secret since its commands were listed.
+        var current = command.HasManifest && names.Exists(request.ContainsKey)
+            ? (await catalog.ListAsync(cancellationToken)).FirstOrDefault(listed => listed.Prefix == command.Prefix)
+            : command;
+        return AuditLog.Describe(request, names, name =>
+            current?.Arguments.FirstOrDefault(argument => argument.Name == name) is { IsSecret: false } argument
+            && (argument.Type is "CephChoices" or "CephPoolname" || SecretClassifier.IsHarmless(command.Prefix, name, request[name])));
     }
 
     /// <summary>Checks the request against the description, and completes the command to send.</summary>

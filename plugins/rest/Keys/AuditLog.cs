@@ -1,3 +1,5 @@
+using System.Text.Encodings.Web;
+using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 using Microsoft.AspNetCore.Http;
 
@@ -6,6 +8,8 @@ namespace MgrPlatform.Plugins.Rest.Keys;
 /// <summary>Names the API key in the cluster's audit log. The monitors see only the manager, which sends the command.</summary>
 internal sealed class AuditLog(ModuleHost host)
 {
+    private const int MaxValueLength = 200;
+
     /// <summary>The client of a request, as the audit log names it.</summary>
     public static string NameOf(HttpContext context) =>
         Caller.Of(context).Name is { Length: > 0 } name ? $"key '{name}'" : $"unauthenticated client {context.Connection.RemoteIpAddress}";
@@ -19,11 +23,37 @@ internal sealed class AuditLog(ModuleHost host)
         }
     }
 
+    /// <summary>A command on one line, such as <c>'osd pool rm' pool=scratch</c>.</summary>
+    /// <param name="isShown">Whether the value of the argument with this name is no secret.</param>
+    public static string Describe(JsonObject command, IEnumerable<string> arguments, Func<string, bool> isShown)
+    {
+        var given = arguments.Where(name => command[name] is not null);
+        return $"'{command["prefix"]}'{string.Concat(given.Select(name => $" {name}={(isShown(name) ? Format(command[name]!) : "***")}"))}";
+    }
+
     /// <summary>Call it right before the command is sent.</summary>
+    /// <param name="command">From <see cref="Describe"/>.</param>
     /// <inheritdoc cref="RequireValidKey" path="/exception"/>
-    public async Task RecordAsync(HttpContext context, string prefix)
+    public async Task RecordAsync(HttpContext context, string command)
     {
         RequireValidKey(context);
-        await host.ClusterLogAsync(ClusterLogLevel.Info, $"rest: {NameOf(context)} sends '{prefix}'", context.RequestAborted, "audit");
+        await WriteAsync($"{NameOf(context)} sends {command}", context.RequestAborted);
     }
+
+    /// <summary>The error message is left out, because it may repeat a secret.</summary>
+    public Task RecordFailureAsync(HttpContext context, string command, int code) =>
+        WriteAsync($"{command} from {NameOf(context)} failed with error {code}", context.RequestAborted);
+
+    /// <summary>Anything but a plain word is quoted, so that a value cannot pose as another part of the line.</summary>
+    private static string Format(JsonNode value)
+    {
+        var text = value is JsonArray list ? string.Join(',', list) : $"{value}";
+        return text.Length <= MaxValueLength && text.Split(',').All(SecretClassifier.IsPlain)
+            ? text
+            : $"\"{JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(text[..Math.Min(text.Length, MaxValueLength)])}\""
+                + (text.Length > MaxValueLength ? "…" : "");
+    }
+
+    private async Task WriteAsync(string text, CancellationToken cancellationToken) =>
+        await host.ClusterLogAsync(ClusterLogLevel.Info, $"rest: {text}", cancellationToken, "audit");
 }

@@ -26,9 +26,11 @@ internal sealed record RouteScope(ClusterView Cluster, RequestLog Requests, Audi
         }
 
         (await ModuleFeatures.ReadAsync(Cluster, context.RequestAborted)).RequireActMode();
-        foreach (var prefix in plan.Commands.Select(static command => $"{command["prefix"]}").Distinct())
+        foreach (var command in plan.Commands)
         {
-            await Audit.RecordAsync(context, prefix);
+            // These routes take only the settings of pools and OSDs, of which none is secret.
+            var arguments = command.Select(static member => member.Key).Where(static name => name != "prefix");
+            await Audit.RecordAsync(context, AuditLog.Describe(command, arguments, isShown: static _ => true));
         }
 
         foreach (var command in plan.Commands)

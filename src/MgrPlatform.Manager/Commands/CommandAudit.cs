@@ -37,6 +37,6 @@ internal sealed class CommandAudit(Action<string> write)
             shown.TryAdd(name, isShown ? value!.DeepClone() : SecretArguments.Mask);
         }
 
-        return shown.ToJsonString();
+        return CommandEncoder.Encode(shown);
     }
 }

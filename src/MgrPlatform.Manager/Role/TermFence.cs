@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
+using MgrPlatform.Manager.Commands;
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Wire.Maps.Mgr;
 

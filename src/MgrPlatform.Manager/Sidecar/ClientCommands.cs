@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client;
 using MgrPlatform.Commands;
+using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
 
@@ -66,7 +67,7 @@ internal sealed class ClientCommands(ClusterClient client, ClusterState state, R
         ClusterClient client, CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, TimeSpan timeout,
         CancellationToken cancellationToken)
     {
-        var text = command.ToJsonString();
+        var text = CommandEncoder.Encode(command);
         try
         {
             return target switch

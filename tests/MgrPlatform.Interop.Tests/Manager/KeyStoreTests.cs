@@ -8,7 +8,7 @@ using MgrPlatform.Interop.Tests.Clients;
 using MgrPlatform.Interop.Tests.Clusters;
 using MgrPlatform.Interop.Tests.Manager.Trouble;
 using MgrPlatform.Manager.Backend;
-using MgrPlatform.Manager.Role;
+using MgrPlatform.Manager.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Storage;
 using MgrPlatform.Wire.Primitives;
