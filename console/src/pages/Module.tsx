@@ -1,41 +1,19 @@
-import { useContext, useRef, useState } from 'preact/hooks';
-import { get, type History } from '../api';
-import { SessionContext, useLive, useRepeat } from '../hooks';
+import { useContext } from 'preact/hooks';
+import type { History } from '../api';
+import { SessionContext, useLive } from '../hooks';
 import { useChange } from '../parts/Confirm';
-import { LogLines, type LogLine } from '../parts/LogLines';
 import { Problem } from '../parts/Notes';
 import { Spark } from '../parts/Plot';
 import { TimeRange, useHistory } from '../parts/TimeRange';
 import { ModuleActions } from './ModuleActions';
 import { ModuleInterfaces, type Interfaces } from './ModuleInterfaces';
 import { ModuleJobs } from './ModuleJobs';
+import { ModuleLog } from './ModuleLog';
 import { ModuleMetrics } from './ModuleMetrics';
 import { FIGURES, problemOf, State, valueOf, type ModuleStatus } from './Modules';
 import { ModuleSchedules } from './ModuleSchedules';
 import { ModuleTrust, type ModuleInfo } from './ModuleTrust';
 import { Options } from './Options';
-
-const KEPT_LINES = 20_000;
-
-/** The further lines of an entry, such as a traceback, have the colour of its first. */
-function linesOf(entry: string): LogLine[] {
-  const mood = /^\S+ (error|critical)/.test(entry) ? 'bad' : /^\S+ warning/.test(entry) ? 'warn' : '';
-  return entry.split('\n').map((text) => ({ text, mood }));
-}
-
-function Log({ module }: { module: string }) {
-  const [lines, setLines] = useState<LogLine[]>([]);
-  const next = useRef(0);
-  useRepeat(module, async () => {
-    const news = await get<{ next: number; lines: string[] }>(`module/${module}/log?after=${next.current}`);
-    const missed = next.current > 0 ? news.next - next.current - news.lines.length : 0;
-    const added = [...(missed > 0 ? [`… ${missed} lines are not shown`] : []), ...news.lines].flatMap(linesOf);
-    next.current = news.next;
-    // Cut seldom: each cut moves the text under a reader who has scrolled back.
-    setLines((known) => (added.length === 0 ? known : known.slice(known.length > 2 * KEPT_LINES ? -KEPT_LINES : 0).concat(added)));
-  }, 0.5);
-  return <LogLines label="Log" lines={lines} />;
-}
 
 export function Module({ name }: { name: string }) {
   const [modules, problem] = useLive<ModuleStatus[]>('module', 2, ['changed']);
@@ -84,7 +62,7 @@ export function Module({ name }: { name: string }) {
         <ModuleTrust info={info} mode={module.mode} isReadOnly={isReadOnly} onMode={(mode) => ask('module mode', { module: name, mode })} />
       )}
       <ModuleActions module={name} isReadOnly={isReadOnly} />
-      <section class="card"><h2>Log</h2><Log module={name} /></section>
+      <section class="card"><h2>Log</h2><ModuleLog module={name} /></section>
       <Options module={name} onChange={ask} />
       {dialog}
     </div>

@@ -89,7 +89,8 @@ internal sealed class ModuleCommands(
         if (request.Command["after"] is JsonValue seen && seen.TryGetValue<long>(out var after))
         {
             var (news, next) = agent.Log.After(after, count);
-            var json = new JsonObject { ["next"] = next, ["lines"] = List([.. news.Select(static line => $"{line}")]) };
+            var texts = List([.. news.Select(static line => $"{line}")]);
+            var json = new JsonObject { ["start"] = agent.Log.Start, ["next"] = next, ["lines"] = texts };
             return CommandOutput.Json(json, request.Format);
         }
 

@@ -49,6 +49,12 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
 
     public string Module { get; } = module;
 
+    /// <summary>
+    /// The position before the first line. It is random, so that a position in another manager's log is not mistaken for one in this log.
+    /// Positions stay below 2^53, up to which JavaScript reads numbers exactly.
+    /// </summary>
+    public long Start { get; } = Random.Shared.NextInt64(1, 1 << 20) << 32;
+
     /// <summary>The lines that were dropped because of the rate limit, over the module's lifetime.</summary>
     public long Dropped => Volatile.Read(ref _dropped);
 
@@ -120,13 +126,14 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
         }
     }
 
-    /// <summary>The newest lines after those already seen, and the total number of lines written.</summary>
-    /// <param name="seen">A value above the number of lines written, as after a failover, counts as zero.</param>
+    /// <summary>The newest lines after those already seen, and the position after them.</summary>
+    /// <param name="seen">A position outside this log, as after a failover, counts as its start.</param>
     public (IReadOnlyList<ModuleLogLine> Lines, long Next) After(long seen, int max)
     {
         lock (_lock)
         {
-            return (Tail((int)Math.Min(max, seen > _kept ? _kept : _kept - seen)), _kept);
+            var next = Start + _kept;
+            return (Tail((int)Math.Min(max, seen < Start || seen > next ? _kept : next - seen)), next);
         }
     }
 

@@ -26,6 +26,20 @@ public sealed class ModuleLogTests
     }
 
     [Fact]
+    public void A_position_in_the_log_of_another_manager_skips_no_line()
+    {
+        var other = new ModuleLog("hello", NullLogger.Instance, _time);
+        other.WriteState("on the other manager");
+        Write("first");
+        Write("second");
+
+        var (lines, next) = _log.After(other.After(0, 10).Next, 10);
+
+        Assert.Equal(["first", "second"], lines.Select(static line => line.Text));
+        Assert.Empty(_log.After(next, 10).Lines);
+    }
+
+    [Fact]
     public void A_long_line_is_truncated_and_shows_its_original_length()
     {
         Write(new string('x', 10_000));
