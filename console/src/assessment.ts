@@ -17,6 +17,8 @@ interface Assessment {
   conditions: string[];
   reasons: { severity: string; code: string; text: string; remedy: string | null }[];
   shards_moved: number;
+  shards_pending: number;
+  shards_cancelled: number;
   bytes_moved: number | null;
   before: State;
   after: State;
@@ -47,14 +49,18 @@ function reviewOfFailure(failure: string): Review {
   };
 }
 
-function comparisonOf({ before, after }: Assessment): Table | undefined {
+function comparisonOf({ before, after, conditions, shards_pending: pending, shards_cancelled: cancelled }: Assessment): Table | undefined {
+  // Both states are those after all backfill. While Ceph has data to copy, the first is not the present one.
+  const isCopying = conditions.length > 0 && pending + cancelled > 0;
+  const [later, ...titles] = isCopying ? [' after backfill', 'WITHOUT THE CHANGE', 'WITH THE CHANGE'] : [''];
   const row = (title: string, describe: (state: State) => string) => [title, describe(before), describe(after)];
   const rows = [
     row('Inactive PGs', (state) => count(state.inactive_pgs)),
-    row('Degraded PGs', (state) => count(state.degraded_pgs)),
-    row('Fullest OSD', ({ fullest, fullest_osd: osd }) => (fullest === null ? 'unknown' : `${percent(fullest)} (osd.${osd})`)),
+    row(`Degraded PGs${later}`, (state) => count(state.degraded_pgs)),
+    row(`Fullest OSD${later}`, ({ fullest, fullest_osd: osd }) => (
+      fullest === null ? 'unknown' : `${percent(fullest)} (osd.${osd})`)),
   ];
-  const columns = [{ key: 'metric', title: '' }, { key: 'before' }, { key: 'after' }];
+  const columns = [{ key: 'metric', title: '' }, { key: 'before', title: titles[0] }, { key: 'after', title: titles[1] }];
   return rows.some(([, one, other]) => one !== other) ? { columns, rows } : undefined;
 }
 

@@ -32,14 +32,23 @@ internal sealed class AssessmentFindings(PreviewResult assessment, bool isPlain)
         Failure = assessment.Verdict == "unsafe" ? "the change is unsafe" : "the change has a warning",
     };
 
+    /// <summary>Both states are those after all backfill. While Ceph has data to copy, the first is not the present one.</summary>
+    private bool IsCopying => assessment.Conditions.Count > 0 && assessment.ShardsPending + assessment.ShardsCancelled > 0;
+
+    private string BeforeTitle => IsCopying ? "Without the change" : "Before";
+
+    private string AfterTitle => IsCopying ? "With the change" : "After";
+
+    private string Later => IsCopying ? " after backfill" : "";
+
     /// <summary>The remedies of these reasons all amount to letting the PGs recover first.</summary>
     private static bool AdvisesRecovery(PreviewReason reason) =>
         reason is { Remedy: not null, Code: "data_lost" or "inactive" or "not_recovered" or "degraded" or "unknown_sizes" };
 
-    private static ResultTable<PreviewUsage> UsageTable(IEnumerable<PreviewUsage> osds) => ResultTable.Of(osds)
+    private ResultTable<PreviewUsage> UsageTable(IEnumerable<PreviewUsage> osds) => ResultTable.Of(osds)
         .Text("osd", static osd => $"osd.{osd.Osd}")
-        .Percent("before", static osd => osd.Before, "Before")
-        .Percent("after", static osd => osd.After, "After")
+        .Percent("before", static osd => osd.Before, BeforeTitle)
+        .Percent("after", static osd => osd.After, AfterTitle)
         .Text("state", static osd => osd.IsUp ? "up" : "down", "State");
 
     private static string Count(long? count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
@@ -95,8 +104,8 @@ internal sealed class AssessmentFindings(PreviewResult assessment, bool isPlain)
 
         var comparison = ResultTable.Of<string[]>([.. StateRows(), .. FailureRows(), .. SpaceRows(), .. PoolRows()])
             .Text("metric", static row => row[0], title: "")
-            .Text("before", static row => row[1])
-            .Text("after", static row => row[2]);
+            .Text("before", static row => row[1], BeforeTitle.ToUpperInvariant())
+            .Text("after", static row => row[2], AfterTitle.ToUpperInvariant());
         yield return new() { Title = "Before and after", Table = comparison };
         if (assessment.OsdUsage is { } osds)
         {
@@ -170,9 +179,9 @@ internal sealed class AssessmentFindings(PreviewResult assessment, bool isPlain)
     private string[][] StateRows() =>
     [
         Row("Inactive PGs", static state => $"{state.InactivePgs}"),
-        Row("Degraded PGs", static state => $"{state.DegradedPgs}"),
-        Row("Fullest OSD", Fullest),
-        Row("Most PGs on an OSD", static state => $"{state.MostPgs}"),
+        Row($"Degraded PGs{Later}", static state => $"{state.DegradedPgs}"),
+        Row($"Fullest OSD{Later}", Fullest),
+        Row($"Most PGs on an OSD{Later}", static state => $"{state.MostPgs}"),
     ];
 
     private IEnumerable<string[]> FailureRows() =>

@@ -8,7 +8,8 @@ namespace MgrPlatform.Plugins.Rebalance;
 /// <param name="FullestAfterwards">Among the OSDs that can take data, so not those that are down or drained.</param>
 /// <param name="ToMove">The bytes of the moves that have not started.</param>
 /// <param name="Moving">The bytes of the backfill in progress, whatever started it.</param>
-/// <param name="UsableNow">The usable bytes once the backfill in progress has finished.</param>
+/// <param name="UsableNow">The usable bytes by the usage that the OSDs report.</param>
+/// <param name="Gain">What the backfill in progress and the other moves add to it.</param>
 internal sealed record PlanSummary(double? FullestNow, double? FullestAfterwards, long? ToMove, long? Moving, long? UsableNow, long? Gain)
 {
     public static PlanSummary Of(PlacementModel model, IReadOnlyList<SpaceEstimate> space, long bytesToMove)
@@ -18,7 +19,7 @@ internal sealed record PlanSummary(double? FullestNow, double? FullestAfterwards
             return new PlanSummary(null, null, null, null, null, null);
         }
 
-        var usable = TotalUsable([.. space.Select(static estimate => estimate.Now)]);
+        var usable = TotalUsable([.. space.Select(static estimate => estimate.Reported)]);
         var after = space.Select(static estimate => estimate.After).ToList();
         return new PlanSummary(
             model.Osds.Values.Where(static osd => osd.IsIn && osd.Size > 0).Max(static osd => (double?)osd.Used / osd.Size),

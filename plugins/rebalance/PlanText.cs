@@ -5,16 +5,17 @@ namespace MgrPlatform.Plugins.Rebalance;
 /// <summary>Formats a plan for a terminal.</summary>
 internal static class PlanText
 {
-    private static readonly string[] Header = ["CLASS", "OSDS", "FULLEST OSD", "USABLE NOW", "AFTERWARDS", "AT BEST", "GAIN"];
-
     public static string Format(PlanReport report) => TextLayout.Paragraphs(
-        TextLayout.Table(Header, report.Space.Select(Row)),
+        TextLayout.Table(Header(report.Summary.Moving > 0), report.Space.Select(Row)),
         string.Join('\n', report.Space.Select(static space => $"Pools on {space.DeviceClasses}: {Wording.List(space.Pools)}")),
         Summary(report),
         Backfill(report.Summary),
-        PoolSpace.Table(report.Pools),
+        PoolSpace.Table(report.Pools, report.Summary.Moving > 0),
         TextLayout.List("What limits the gain:", report.Limits),
         TextLayout.List("Warnings:", report.Warnings));
+
+    private static string[] Header(bool isMoving) =>
+        ["CLASS", "OSDS", "FULLEST OSD", $"USABLE {Wording.Baseline(isMoving)}", "AFTERWARDS", "AT BEST", "GAIN"];
 
     private static string Summary(PlanReport report)
     {

@@ -1,3 +1,4 @@
+using MgrPlatform.Plugins.Rebalance.Planning;
 using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.Plugins.Rebalance;
@@ -8,7 +9,7 @@ internal sealed record PoolSpace(string Name, long? FreeNow, long? FreeAfter)
     public static List<PoolSpace> Of(IEnumerable<PlacementPool> pools, WhatIfResult outcome) =>
         [.. pools.Select(pool => new PoolSpace(pool.Name, pool.Free, outcome.Free[pool.Name]))];
 
-    public static string Table(IEnumerable<PoolSpace> pools) => TextLayout.Table(
-        ["POOL", "FREE NOW", "AFTERWARDS"],
+    public static string Table(IEnumerable<PoolSpace> pools, bool isMoving) => TextLayout.Table(
+        ["POOL", $"FREE {Wording.Baseline(isMoving)}", "AFTERWARDS"],
         pools.Select(static pool => new[] { pool.Name, ByteSize.Format(pool.FreeNow), ByteSize.Format(pool.FreeAfter) }));
 }

@@ -23,7 +23,8 @@ internal sealed class DrainText(PlacementModel model, IReadOnlySet<int> drained,
         }
 
         var warnings = ListWarnings(levels.Count(osd => osd.Level >= options.NearFullRatio)).Concat(otherWarnings);
-        return TextLayout.Paragraphs(summary, PoolSpace.Table(PoolSpace.Of(pools, outcome)), TextLayout.List("Warnings:", warnings)) + "\n";
+        var space = PoolSpace.Table(PoolSpace.Of(pools, outcome), model.Pgs.Any(static pg => pg.IsMoving));
+        return TextLayout.Paragraphs(summary, space, TextLayout.List("Warnings:", warnings)) + "\n";
     }
 
     private IEnumerable<string> ListWarnings(int nearFullOsds)

@@ -3,10 +3,14 @@ using MgrPlatform.PluginSdk.Placement;
 namespace MgrPlatform.Plugins.Rebalance.Planning;
 
 /// <summary>The space of the pools that use the same OSDs. The levels are null if the usage of one of the OSDs is unknown.</summary>
+/// <param name="Now">Without the plan, once the backfill in progress has finished.</param>
 /// <param name="Best">What could be reached if shards could be divided freely.</param>
 internal sealed record SpaceEstimate(
     IReadOnlyList<string> Pools, string DeviceClasses, int Osds, SpaceLevel? Now, SpaceLevel? After, SpaceLevel? Best)
 {
+    /// <summary>By the usage that the OSDs report, whatever is moving.</summary>
+    internal SpaceLevel? Reported { get; private init; }
+
     /// <param name="after">An OSD's utilization afterwards; by default, the one that it has in the layout.</param>
     public static List<SpaceEstimate> Of(Layout layout, IEnumerable<PlacementPool> pools, Func<OsdLoad, double>? after = null)
     {
@@ -37,6 +41,7 @@ internal sealed record SpaceEstimate(
         var canExtrapolate = stored > 0 && !group.IsNearlyEmpty && pgs.All(static pg => pg.ShardBytes is not null);
         return unknown with
         {
+            Reported = Level(static osd => (osd.Info.Used.GetValueOrDefault() - osd.Fixed) / osd.Size),
             Now = Level(static osd => osd.InitialUtilization),
             After = Level(after),
             Best = Level(osd => osd.CanReceive ? ideal : Math.Min(ideal, osd.Utilization)),

@@ -17,4 +17,7 @@ internal static class Wording
 
     public static string Classes(IEnumerable<OsdLoad> osds) =>
         string.Join('+', osds.Select(static osd => osd.Info.DeviceClass ?? "none").Distinct().Order(StringComparer.Ordinal));
+
+    /// <summary>A plan starts from the state after the backfill in progress, which must not be taken for the present one.</summary>
+    public static string Baseline(bool isMoving) => isMoving ? "AFTER BACKFILL" : "NOW";
 }
