@@ -8,7 +8,8 @@ import { useRepeat } from './hooks';
 const REFRESH_SECONDS = 5;
 const STALE_SECONDS = 15;
 
-export type Osd = [id: number, isUp: boolean, isIn: boolean, used: number | null, latencyMs: number, groups: number];
+/** A figure is null if it is unknown. */
+export type Osd = [id: number, isUp: boolean, isIn: boolean, used: number | null, latencyMs: number | null, pgs: number | null];
 export interface Host { rack: string; host: string; osds: Osd[] }
 
 export type ProgressEvents = Record<string, { message: string; progress: number }>;
@@ -16,6 +17,8 @@ export type ProgressEvents = Record<string, { message: string; progress: number 
 export type Rate = `${'read' | 'write'}_${'bytes_sec' | 'op_per_sec'}` | 'recovering_bytes_per_sec';
 
 export interface Status {
+  /** The seconds since the manager asked the monitors. */
+  age_s: number;
   fsid: string;
   health: { status: Severity; checks: Record<string, Check> };
   quorum_names: string[];
@@ -44,14 +47,16 @@ function refreshPages(): void {
 export function useStatus(): ClusterState {
   const [status, setStatus] = useState<Status>();
   const [isStale, setStale] = useState(false);
-  const receivedAt = useRef(Date.now());
+  const askedAt = useRef(Date.now());
+  const checkAge = () => setStale(Date.now() - askedAt.current > 1000 * STALE_SECONDS);
   const failure = useRepeat('status', async () => {
-    setStatus(await get<Status>('cluster/status'));
-    receivedAt.current = Date.now();
-    setStale(false);
+    const received = await get<Status>('cluster/status');
+    askedAt.current = Date.now() - 1000 * received.age_s;
+    setStatus(received);
+    checkAge();
   }, REFRESH_SECONDS, ['osd_map', 'mon_map', 'fs_map', 'health', 'pg_summary']);
   // A request that hangs has not failed yet, and a hidden tab sends none.
-  useRepeat('age', async () => setStale(Date.now() - receivedAt.current > 1000 * STALE_SECONDS), 1);
+  useRepeat('age', async () => checkAge(), 1);
   // When HEALTH_OK ends, a module's page must not go on showing it until its next refresh.
   const isHealthy = status?.health.status === 'HEALTH_OK' && !failure;
   useEffect(() => (isHealthy ? refreshPages : undefined), [isHealthy]);

@@ -29,6 +29,10 @@ export function duration(seconds: number): string {
   return `${number(seconds / size)} ${name}`;
 }
 
+/** Removes the escape sequences with which Ceph's modules color their output for a terminal. */
+// eslint-disable-next-line no-control-regex
+export const withoutColors = (text: string): string => text.replace(/\x1b\[[\d;]*m/g, '');
+
 /** A time as RFC 3339 text or in milliseconds since 1970, in the browser's zone. */
 export function dateTime(time: string | number): string {
   const date = new Date(time);

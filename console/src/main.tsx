@@ -90,8 +90,8 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
             <RangeContext.Provider value={range}>
               <RatiosContext.Provider value={ratios}>
                 {page === 'cluster' && <PagesContext.Provider value={modulePages ?? {}}><Cluster {...cluster} /></PagesContext.Provider>}
-                {page === 'osds' && <Osds />}
-                {page === 'pools' && <Pools />}
+                {page === 'osds' && <Osds {...cluster} />}
+                {page === 'pools' && <Pools {...cluster} />}
                 {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
                 {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
                 {page === 'logs' && <Logs />}

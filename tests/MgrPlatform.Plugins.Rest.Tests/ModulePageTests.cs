@@ -110,6 +110,39 @@ public sealed class ModulePageTests
     }
 
     [Fact]
+    public async Task An_argument_that_an_upgrade_has_made_secret_is_masked_in_the_audit_log()
+    {
+        var secret = "";
+        await using var rest = await RestFixture.StartAsync(setup => setup.AnswerCommand = (_, command) => CommandReply.Success(
+            $"{command["prefix"]}" == "probe"
+                ? ""
+                : $$"""{"a": {"sig": ["probe", {"name": "word"}], "perm": "rw", "manifest": true, "secret_args": [{{secret}}]} }"""));
+
+        await rest.SendAsync("POST", "command/probe", """{"word": "hello"}""");
+        secret = "\"word\"";
+        await rest.SendAsync("POST", "command/probe", """{"word": "hunter2"}""");
+
+        Assert.Equal(["word=hello", "word=***"], rest.Host.ClusterLog.Select(static line => line.Split(' ')[^1]));
+    }
+
+    [Fact]
+    public async Task A_pool_whose_pgs_have_not_reported_does_not_seem_to_shrink()
+    {
+        var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        await using var rest = await RestFixture.StartAsync(setup =>
+        {
+            setup.Store["growth/1"] = $"{now - 30000}:24 {now - 20000}:48";
+            setup.Documents["df"] = """{"pools": [{"id": 1, "name": "p", "stats": {"stored": 0, "max_avail": 0, "quota_bytes": 0}}]}""";
+            setup.Documents["pg_summary"] = """{"by_pool": {"1": {"unknown": 32}}}""";
+        });
+
+        var pool = (await rest.GetAsync("cluster/pool_growth"))[0]!;
+
+        Assert.Equal([24, 48], pool["history"]!.AsArray().Select(static point => (int)point![1]!));
+        Assert.Equal((false, false, null), ((bool)pool["complete"]!, (bool)pool["full"]!, (long?)pool["full_at"]));
+    }
+
+    [Fact]
     public async Task A_pool_with_degraded_objects_does_not_seem_to_grow()
     {
         var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();

@@ -2,7 +2,6 @@ import { blocksIo, MOODS, sortedChecks, type Check } from '../healthModel';
 import { ShellLine } from '../parts/Notes';
 import { useHealthLinks, type HealthLink } from './healthLinks';
 
-const SHOWN_DETAILS = 50;
 const OPEN_CHECKS = 3;
 
 function HealthCheck({ code, check, isOpen, links }: { code: string; check: Check; isOpen: boolean; links: HealthLink[] }) {
@@ -12,7 +11,7 @@ function HealthCheck({ code, check, isOpen, links }: { code: string; check: Chec
       <summary><b>{check.summary.message}</b> <small class="faint">{code}{check.muted && ', muted'}</small></summary>
       <div class="advice">
         {more.length === 0 ? first && <p>{first}</p> : (
-          <details><summary>{first}, and {more.length} more</summary><pre>{more.slice(0, SHOWN_DETAILS).join('\n')}</pre></details>
+          <details><summary>{first}, and {more.length} more</summary><pre>{more.join('\n')}</pre></details>
         )}
         {check.explanation && <p class="faint">{check.explanation}</p>}
         {check.remedy ? <p><b>Remedy:</b> {check.remedy}</p> : <ShellLine line={check.command} />}

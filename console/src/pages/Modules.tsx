@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { History } from '../api';
-import { bytes, count } from '../format';
+import { bytes, count, type Format } from '../format';
 import { useLive } from '../hooks';
 import { LongList } from '../parts/LongList';
 import { Problem } from '../parts/Notes';
@@ -14,13 +14,15 @@ export interface ModuleStatus extends Partial<Record<Figure, number>> {
   condition: string; explanation: string; source: string; source_note: string;
 }
 
+const orUnknown = (format: Format) => (value?: number) => (value === undefined ? 'unknown' : format(value));
+
 /** Each with its title, its format and the smallest top of its plot's scale. */
 export const FIGURES: [Figure, string, (value?: number) => string, number][] = [
-  ['cpu_percent', 'CPU', (value) => `${count(value)} %`, 25],
-  ['rss_bytes', 'Memory', bytes, 256 * 1024 ** 2],
-  ['calls_per_s', 'Calls per second', count, 5],
-  ['latency_p99_ms', 'p99 latency', (value) => `${count(value)} ms`, 100],
-  ['restarts', 'Restarts', count, 5],
+  ['cpu_percent', 'CPU', orUnknown((value) => `${count(value)} %`), 25],
+  ['rss_bytes', 'Memory', orUnknown(bytes), 256 * 1024 ** 2],
+  ['calls_per_s', 'Calls per second', orUnknown(count), 5],
+  ['latency_p99_ms', 'p99 latency', orUnknown((value) => `${count(value)} ms`), 100],
+  ['restarts', 'Restarts', orUnknown(count), 5],
 ];
 
 const rankOf = ({ state, condition }: ModuleStatus) => (state === 'failed' ? 0 : { running: 2, disabled: 3 }[condition] ?? 1);
@@ -29,9 +31,10 @@ const rankOf = ({ state, condition }: ModuleStatus) => (state === 'failed' ? 0 :
 export const problemOf = (module: ModuleStatus) => (module.condition === 'disabled' && !module.reason ? '' : module.explanation);
 
 export function State({ module }: { module: ModuleStatus }) {
+  const state = module.condition === 'outdated' ? module.condition : module.state;
   return (
     <>
-      <span class={`badge ${{ running: 'good', failed: 'bad', disabled: '' }[module.state] ?? 'warn'}`}>{module.state}</span>
+      <span class={`badge ${{ running: 'good', failed: 'bad', disabled: '' }[state] ?? 'warn'}`}>{state}</span>
       {module.mode === 'observe' && <> <span class="badge info">observe</span></>}
     </>
   );

@@ -1,5 +1,5 @@
 import { useContext, useMemo, useState } from 'preact/hooks';
-import type { Host, Osd } from '../clusterState';
+import type { ClusterState, Host, Osd } from '../clusterState';
 import { count, percent } from '../format';
 import { useLive, useWidth } from '../hooks';
 import { RatiosContext, type FullRatios } from '../limits';
@@ -14,8 +14,6 @@ const BY_NAME = new Intl.Collator('en', { numeric: true }).compare;
 
 type Band = [colour: string, legend: string, contains: (osd: Osd) => boolean];
 
-const UNREPORTED: Band = ['', 'unknown', (osd) => osd[3] === null];
-
 function usageBands(nearfull?: number | null): Band[] {
   if (!nearfull) {
     return [['', 'the nearfull ratio is unknown', () => true]];
@@ -24,7 +22,7 @@ function usageBands(nearfull?: number | null): Band[] {
   const high = Math.max(0, nearfull - NEARFULL_MARGIN);
   const middle = high > 0.5 ? [from('info', 0.5)] : [];
   const low: Band = ['good', `< ${percent(Math.min(0.5, high))}`, () => true];
-  return [UNREPORTED, from('bad', nearfull, ' (nearfull)'), from('warn', high), ...middle, low];
+  return [['', 'unknown', (osd) => osd[3] === null], from('bad', nearfull, ' (nearfull)'), from('warn', high), ...middle, low];
 }
 
 /** The bands of each view. An OSD has the colour of the first band that contains it. */
@@ -32,14 +30,17 @@ const viewsOf = ({ nearfull }: FullRatios): Record<string, Band[]> => ({
   State: [['warn', 'out', (osd) => !osd[2]], ['good', 'up and in', () => true]],
   Usage: usageBands(nearfull),
   Latency: [
-    ['bad', '≥ 200 ms', (osd) => osd[4] >= 200], ['warn', '≥ 50 ms', (osd) => osd[4] >= 50],
-    ['info', '≥ 10 ms', (osd) => osd[4] >= 10], UNREPORTED, ['good', '< 10 ms', () => true],
+    ['bad', '≥ 200 ms', (osd) => osd[4]! >= 200], ['warn', '≥ 50 ms', (osd) => osd[4]! >= 50],
+    ['info', '≥ 10 ms', (osd) => osd[4]! >= 10], ['', 'unknown', (osd) => osd[4] === null], ['good', '< 10 ms', () => true],
   ],
 });
 
 const stateOf = ([, isUp, isIn]: Osd) => `${isUp ? 'up' : 'down'}, ${isIn ? 'in' : 'out'}`;
-const loadOf = ([, , , used, latency, pgs]: Osd) => (
-  used === null ? 'usage unknown' : `${percent(used)} used, ${count(latency)} ms, ${pgs} PGs`);
+const loadOf = ([, , , used, latency, pgs]: Osd) => [
+  used === null ? 'usage unknown' : `${percent(used)} used`,
+  latency === null ? 'latency unknown' : `${count(latency)} ms`,
+  pgs === null ? 'PGs unknown' : `${pgs} ${pgs === 1 ? 'PG' : 'PGs'}`,
+].join(', ');
 const describe = (osd: Osd) => `osd.${osd[0]}: ${stateOf(osd)}, ${loadOf(osd)}`;
 
 /** By rack and host. Those with an OSD that is down come first. */
@@ -51,13 +52,20 @@ function problemsFirst(hosts: Host[]): Host[] {
   return hosts.toSorted((one, other) => byRack(one, other) || byHost(one, other));
 }
 
+/** A number names one OSD, although it is also part of other numbers and of the names of hosts. */
+function matching({ rack, host, osds }: Host, filter: string): Osd[] {
+  const [, id] = /^(?:osd\.)?(0|[1-9]\d*)$/.exec(filter) ?? [];
+  if (id) {
+    return osds.filter((osd) => osd[0] === Number(id));
+  }
+  return `${rack} ${host}`.toLowerCase().includes(filter) ? osds : osds.filter((osd) => `osd.${osd[0]} ${stateOf(osd)}`.includes(filter));
+}
+
 function linesOf(hosts: Host[], filter: string, perLine: number): Line[] {
   const lines: Line[] = [];
   let lastRack = '';
   for (const { rack, host, osds } of problemsFirst(hosts)) {
-    const found = `${rack} ${host}`.toLowerCase().includes(filter)
-      ? osds
-      : osds.filter((osd) => `osd.${osd[0]} ${stateOf(osd)}`.includes(filter));
+    const found = matching({ rack, host, osds }, filter);
     if (found.length > 0 && rack !== lastRack) {
       lines.push({ title: (lastRack = rack) });
     }
@@ -68,8 +76,9 @@ function linesOf(hosts: Host[], filter: string, perLine: number): Line[] {
   return lines;
 }
 
-export function Osds() {
-  const [hosts, problem] = useLive<Host[]>('cluster/osd_usage', 5, ['osd_map']);
+export function Osds(cluster: ClusterState) {
+  const [hosts, failure] = useLive<Host[]>('cluster/osd_usage', 5, ['osd_map']);
+  const problem = failure || cluster.problem;
   const views = viewsOf(useContext(RatiosContext));
   const [view, setView] = useState('State');
   const [filter, setFilter] = useState('');
@@ -95,7 +104,7 @@ export function Osds() {
         {views[view].map(([colour, name]) => <span class={`badge ${colour}`}>{name}</span>)}
         <span role="status">{shown && describe(shown)}</span>
       </div>
-      <div class="card" ref={box}>
+      <div class={problem ? 'card stale' : 'card'} ref={box}>
         {lines.length === 0 && <p class="faint">{hosts ? 'No matching OSDs.' : 'Loading…'}</p>}
         <LongList label="OSDs by rack and host" items={lines} rowHeight={36} row={({ title, osds }, index) => (
           osds

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import { bytes } from '../format';
+import type { ClusterState } from '../clusterState';
+import { bytes, count } from '../format';
 import { useLive } from '../hooks';
 import { LongList } from '../parts/LongList';
 import { Meter, Problem } from '../parts/Notes';
@@ -8,6 +9,7 @@ import { Plot, Spark } from '../parts/Plot';
 interface Pool {
   id: number; name: string; stored: number; room: number; growth_per_day: number | null; full_at: number | null;
   type: 'replicated' | 'erasure'; size: number; pg_num: number; applications: string[]; degraded: boolean;
+  complete: boolean; full: boolean; max_avail: number; quota_bytes_left: number | null; quota_objects_left: number | null;
   history: [time: number, stored: number][];
 }
 
@@ -16,9 +18,36 @@ const HISTORY_SECONDS = 14 * 86400;
 
 const redundancyOf = ({ type, size }: Pool) => (type === 'erasure' ? `EC, ${size} shards` : `${size} ${size === 1 ? 'copy' : 'copies'}`);
 
+const UNKNOWN = <span class="faint">unknown</span>;
+
+/** Ceph reports no available space until the OSDs have reported theirs. */
+const isRoomKnown = (pool: Pool) => pool.full || (pool.complete && pool.max_avail > 0);
+
+function quotaOf({ quota_bytes_left: size, quota_objects_left: objects }: Pool): string {
+  if (size === 0 || objects === 0) {
+    return 'quota reached';
+  }
+  const left = [...(size === null ? [] : [bytes(size)]), ...(objects === null ? [] : [`${count(objects)} objects`])];
+  return left.length > 0 ? `quota: ${left.join(', ')} left` : '';
+}
+
+/** MAX AVAIL of 'ceph df', unless the pool refuses writes. A quota is a separate limit, which Ceph does not subtract. */
+function Available({ pool }: { pool: Pool }) {
+  const quota = pool.complete ? quotaOf(pool) : '';
+  return (
+    <>
+      {pool.full ? <span class="badge bad">full</span> : pool.max_avail > 0 ? bytes(pool.max_avail) : UNKNOWN}
+      {quota && <><br /><small class="faint" title={quota}>{quota}</small></>}
+    </>
+  );
+}
+
 function Full({ pool }: { pool: Pool }) {
+  if (!isRoomKnown(pool)) {
+    return UNKNOWN;
+  }
   if (pool.room === 0) {
-    return <span class="badge bad">full</span>;
+    return <span class="badge bad">now</span>;
   }
   if (pool.full_at === null) {
     return <span class="faint">{pool.growth_per_day === null ? 'needs an hour of data' : 'not expected'}</span>;
@@ -28,8 +57,9 @@ function Full({ pool }: { pool: Pool }) {
   return <span class={`badge ${days <= 14 ? 'bad' : days <= 60 ? 'warn' : 'info'}`}>{day}, in {days} d</span>;
 }
 
-export function Pools() {
-  const [pools, problem] = useLive<Pool[]>('cluster/pool_growth', 10, ['osd_map']);
+export function Pools(cluster: ClusterState) {
+  const [pools, failure] = useLive<Pool[]>('cluster/pool_growth', 10, ['osd_map']);
+  const problem = failure || cluster.problem;
   const [chosen, setChosen] = useState<number>();
   const shown = pools?.find(({ id }) => id === chosen) ?? pools?.toSorted((one, other) => other.stored - one.stored)[0];
   const amounts = (pool: Pool) => pool.history.map(([, stored]) => stored);
@@ -38,17 +68,20 @@ export function Pools() {
     <div class="stack">
       <Problem text={problem} />
       <h1>Pools</h1>
-      <LongList label="Pools" class="card pools" heads={HEADS}
+      <LongList label="Pools" class={problem ? 'card pools stale' : 'card pools'} heads={HEADS}
         items={pools ?? []} rowHeight={52} row={(pool) => (
           <div class="row" role="row" key={pool.id}>
             <span role="cell">
-              <button class="link" onClick={() => setChosen(pool.id)}>{pool.name}</button><br />
+              <button class="link" title={pool.name} onClick={() => setChosen(pool.id)}>{pool.name}</button><br />
               <small class="faint">{pool.applications.join(', ') || 'no application'}</small>
             </span>
             <span role="cell">{redundancyOf(pool)}{pool.degraded && <><br /><span class="badge warn">degraded</span></>}</span>
             <span role="cell">{pool.pg_num}</span>
-            <span role="cell">{bytes(pool.stored)}<Meter share={pool.stored / (pool.stored + pool.room)} /></span>
-            <span role="cell">{bytes(pool.room)}</span>
+            <span role="cell">
+              {pool.complete ? bytes(pool.stored) : UNKNOWN}
+              {isRoomKnown(pool) && <Meter share={pool.stored / (pool.stored + pool.room)} />}
+            </span>
+            <span role="cell"><Available pool={pool} /></span>
             <span role="cell">
               {pool.growth_per_day === null ? '–' : bytes(pool.growth_per_day)}
               <Spark time={times(pool)} values={amounts(pool)} range={HISTORY_SECONDS} format={bytes} />

@@ -1,49 +1,52 @@
 import { useContext, useMemo } from 'preact/hooks';
 import type { Reply } from '../api';
 import { DownContext, namesDown } from '../clusterState';
+import { withoutColors } from '../format';
+import { parseExactly, tablesOf, type ReplyTable } from '../replyTables';
 import { DownMark } from './Health';
 import { LongList } from './LongList';
 
 export const VIEWS = ['Text', 'Table', 'JSON'] as const;
 export type View = typeof VIEWS[number];
-type Row = Record<string, unknown>;
 
 const MOST_COLUMNS = 24;
+const MAX_COLUMN_WIDTH = 60;
+const MAX_CELL_LENGTH = 300;
 const MAX_WRAPPED_LINES = 200;
 
-const isRow = (value: unknown): value is Row => typeof value === 'object' && value !== null && !Array.isArray(value);
-const textOf = (value: unknown) => (typeof value === 'string' ? value : JSON.stringify(value) ?? '').slice(0, 300);
+const textOf = (value: unknown) => (typeof value === 'string' ? value : JSON.stringify(value) ?? '');
+const shortened = (text: string) => (text.length > MAX_CELL_LENGTH ? `${text.slice(0, MAX_CELL_LENGTH)}…` : text);
 
-function listsIn(value: unknown): Row[][] {
-  return isRow(value) ? Object.values(value).flatMap(listsIn) : Array.isArray(value) && value.some(isRow) ? [value.filter(isRow)] : [];
-}
-
-/** The longest list of objects in a reply, with the members of their members; else the reply's own members. */
-function rowsOf(output: object): Row[] {
-  const [longest] = listsIn(output).sort((one, other) => other.length - one.length);
-  const spread = ([name, value]: [string, unknown]) => (
-    isRow(value) ? Object.entries(value).map(([inner, its]) => [`${name}.${inner}`, its]) : [[name, value]]);
-  return longest?.map((row) => Object.fromEntries(Object.entries(row).flatMap(spread)))
-    ?? Object.entries(output).map(([name, value]) => ({ name, value }));
-}
-
-function Table({ output }: { output: object }) {
-  const rows = useMemo(() => rowsOf(output), [output]);
+function Table({ title, rows }: ReplyTable) {
   const all = useMemo(() => [...new Set(rows.flatMap(Object.keys))], [rows]);
   const heads = all.slice(0, MOST_COLUMNS);
-  const widths = heads.map((head) => Math.min(40, Math.max(head.length, ...rows.slice(0, 50).map((row) => textOf(row[head]).length))));
+  const lengths = useMemo(
+    () => heads.map((head) => rows.reduce((longest, row) => Math.max(longest, textOf(row[head]).length), head.length)), [rows]);
   const down = useContext(DownContext);
   const paddings = heads.map((head) => (down.osds.size > 0 && rows.some((row) => namesDown(down, row[head], head)) ? 72 : 8));
+  const widths = lengths.map((length, index) => `${8.5 * Math.min(MAX_COLUMN_WIDTH, length) + paddings[index]}px`);
   return (
-    <div style={{ '--columns': widths.map((width, index) => `${8.5 * width + paddings[index]}px`).join(' ') }}>
-      <LongList label="Output" heads={heads} items={rows} rowHeight={30} row={(row, index) => (
+    <div class="remark" style={{ '--columns': widths.join(' ') }}>
+      {title && <h2 class="minor">{title}</h2>}
+      <LongList label={title || 'Output'} heads={heads} items={rows} rowHeight={30} row={(row, index) => (
         <div key={index} class="row" role="row">
-          {heads.map((head) => <span role="cell">{textOf(row[head])}<DownMark cell={row[head]} columnKey={head} /></span>)}
+          {heads.map((head) => {
+            const text = shortened(textOf(row[head]));
+            return <span role="cell" title={text}>{text}<DownMark cell={row[head]} columnKey={head} /></span>;
+          })}
         </div>
       )} />
       {all.length > heads.length && <p class="faint">The JSON view has {all.length - heads.length} more columns.</p>}
+      {lengths.some((length) => length > MAX_COLUMN_WIDTH) && <p class="faint">Long values are shortened. The JSON view has them whole.</p>}
     </div>
   );
+}
+
+function Tables({ json }: { json: string }) {
+  const tables = useMemo(() => tablesOf(parseExactly(json)), [json]);
+  return tables.length === 0
+    ? <p class="faint">The reply is empty.</p>
+    : <div class="findings">{tables.map((table) => <Table key={table.title} {...table} />)}</div>;
 }
 
 /** From the text, for JSON.parse rounds Ceph's numbers of 64 bits. */
@@ -74,11 +77,11 @@ function Text({ lines }: { lines: string[] }) {
 }
 
 export function ReplyView({ reply: { output, stdout, stderr }, view }: { reply: Reply; view: View }) {
-  const lines = useMemo(() => (output && view === 'JSON' ? indented(stdout) : stdout).trimEnd().split('\n'), [stdout, view]);
+  const lines = useMemo(() => (output && view === 'JSON' ? indented(stdout) : withoutColors(stdout)).trimEnd().split('\n'), [stdout, view]);
   return (
     <section class="card">
-      {(stderr || !stdout) && <p role="status">{stderr || 'Done.'}</p>}
-      {output && view === 'Table' ? <Table output={output} /> : stdout && <Text lines={lines} />}
+      {(stderr || !stdout) && <p role="status">{withoutColors(stderr) || 'Done.'}</p>}
+      {output && view === 'Table' ? <Tables json={stdout} /> : stdout && <Text lines={lines} />}
     </section>
   );
 }

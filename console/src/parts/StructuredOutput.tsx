@@ -1,6 +1,7 @@
 import type { ComponentChildren, FunctionComponent } from 'preact';
 import { useContext, useMemo } from 'preact/hooks';
 import type { Reply, Values } from '../api';
+import { count, withoutColors } from '../format';
 import { limitsOf, RatiosContext, valueOf } from '../limits';
 import { isTable, isTables, type Cell, type Table } from '../outputModel';
 import type { RowAction, Section, TableView } from '../pageModel';
@@ -89,6 +90,16 @@ function TitledTables({ tables, section, ...props }: Props & { tables: Table[] }
   );
 }
 
+function PlainText({ text }: { text: string }) {
+  const omitted = text.length - MAX_TEXT_LENGTH;
+  return (
+    <>
+      <pre>{text.slice(0, MAX_TEXT_LENGTH)}</pre>
+      {omitted > 0 && <p class="faint">{count(omitted)} more characters are not shown. The Commands page shows the whole output.</p>}
+    </>
+  );
+}
+
 /** A reply in the format table-json. Findings bring their own views, and their list gets the section's actions. */
 export function StructuredOutput({ reply: { output, stdout, stderr }, ...props }: Props & { reply: Reply }) {
   if (isTable(output)) {
@@ -98,7 +109,7 @@ export function StructuredOutput({ reply: { output, stdout, stderr }, ...props }
     return <TitledTables tables={output.tables} {...props} />;
   }
   if (!isFindings(output)) {
-    return <pre>{(stdout || stderr).slice(0, MAX_TEXT_LENGTH)}</pre>;
+    return <PlainText text={withoutColors(stdout || stderr)} />;
   }
   return (
     <div class="findings">

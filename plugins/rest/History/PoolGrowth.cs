@@ -6,8 +6,8 @@ namespace MgrPlatform.Plugins.Rest.History;
 
 /// <summary>
 /// The usage of each pool, sampled every three hours for 14 days. It is in the cluster's store, so a failover loses nothing: a key for each
-/// pool, of <c>SECONDS:BYTES</c> separated by spaces. Ceph overstates what a pool stores while it has degraded objects, so those samples
-/// are left out.
+/// pool, of <c>SECONDS:BYTES</c> separated by spaces. Ceph overstates what a pool stores while it has degraded objects, and
+/// understates it while PGs have not reported, so those samples are left out.
 /// </summary>
 internal sealed class PoolGrowth(ModuleStore store, TimeProvider time)
 {
@@ -20,7 +20,8 @@ internal sealed class PoolGrowth(ModuleStore store, TimeProvider time)
     {
         var pools = (await cluster.GetAsync("df", cancellationToken)).GetProperty("pools").EnumerateArray().ToDictionary(KeyOf);
         var degraded = await FindDegradedAsync(cluster, cancellationToken);
-        foreach (var (key, pool) in pools.Where(pool => !degraded.Contains(pool.Value.Text("id"))))
+        HashSet<string> unreliable = [.. degraded, .. await FindIncompleteAsync(cluster, cancellationToken)];
+        foreach (var (key, pool) in pools.Where(pool => !unreliable.Contains(pool.Value.Text("id"))))
         {
             var points = PointsOf(pool);
             if (points is not [.., var last, var now] || now.Time - last.Time >= 3 * Hour)
@@ -41,8 +42,12 @@ internal sealed class PoolGrowth(ModuleStore store, TimeProvider time)
         var pools = (await cluster.GetAsync("df", cancellationToken)).GetProperty("pools");
         var settings = (await cluster.GetAsync("osd_map", cancellationToken)).Items("pools").ToDictionary(static pool => pool.Text("pool"));
         var degraded = await FindDegradedAsync(cluster, cancellationToken);
-        return ClusterView.Select(
-            pools, pool => Describe(pool, settings.GetValueOrDefault(pool.Text("id")), degraded.Contains(pool.Text("id"))));
+        var incomplete = await FindIncompleteAsync(cluster, cancellationToken);
+        return ClusterView.Select(pools, pool =>
+        {
+            var id = pool.Text("id");
+            return Describe(pool, settings.GetValueOrDefault(id), degraded.Contains(id), isComplete: !incomplete.Contains(id));
+        });
     }
 
     /// <returns>The IDs of the pools that have degraded objects.</returns>
@@ -52,17 +57,39 @@ internal sealed class PoolGrowth(ModuleStore store, TimeProvider time)
             .Where(static pool => pool.At("stat_sum").Number("num_objects_degraded") > 0).Select(static pool => pool.Text("poolid")),
     ];
 
-    private JsonObject Describe(JsonElement pool, JsonElement settings, bool isDegraded)
+    /// <returns>The IDs of the pools that have PGs without statistics.</returns>
+    private static async Task<HashSet<string>> FindIncompleteAsync(ClusterView cluster, CancellationToken cancellationToken) =>
+    [
+        .. (await cluster.FindAsync("pg_summary", cancellationToken) ?? default).At("by_pool").Members()
+            .Where(static pool => pool.Value.Number("unknown") > 0).Select(static pool => pool.Name),
+    ];
+
+    /// <summary>What the quotas still allow; null without that quota.</summary>
+    private static (long? Bytes, long? Objects) QuotaLeft(JsonElement stats)
+    {
+        return (Left("quota_bytes", "stored"), Left("quota_objects", "objects"));
+
+        long? Left(string quota, string used) =>
+            stats.Number(quota) is > 0 and var max ? (long)Math.Max(0, max - stats.Number(used)) : null;
+    }
+
+    private JsonObject Describe(JsonElement pool, JsonElement settings, bool isDegraded, bool isComplete)
     {
         var points = PointsOf(pool);
         var (now, stored) = points[^1];
-        if (isDegraded && points.Count > 1)
+        if ((isDegraded || !isComplete) && points.Count > 1)
         {
             points.RemoveAt(points.Count - 1);
         }
 
-        var (free, quota) = (Figure(pool, "max_avail"), Figure(pool, "quota_bytes"));
-        var room = quota > 0 ? Math.Clamp(quota - stored, 0, free) : free;
+        var (free, objects) = (Figure(pool, "max_avail"), pool.At("stats").Number("objects"));
+        var left = QuotaLeft(pool.At("stats"));
+        var isFull = settings.Text("flags_names").Split(',').Contains("full");
+
+        // Further objects are assumed to have the average size of the present ones.
+        var forObjects = left.Objects is { } count && objects > 0 ? count * (stored / objects) : free;
+        var room = isFull ? 0 : (long)Math.Min(Math.Min(free, left.Bytes ?? free), forObjects);
+        var isRoomKnown = isFull || (isComplete && free > 0);
         var growth = Slope(points) * Day;
         return new JsonObject
         {
@@ -73,10 +100,15 @@ internal sealed class PoolGrowth(ModuleStore store, TimeProvider time)
             ["pg_num"] = (int)settings.Number("pg_num"),
             ["applications"] = new JsonArray([.. settings.At("application_metadata").Members().Select(static use => use.Name)]),
             ["degraded"] = isDegraded,
+            ["complete"] = isComplete,
+            ["full"] = isFull,
             ["stored"] = stored,
+            ["max_avail"] = free,
+            ["quota_bytes_left"] = left.Bytes,
+            ["quota_objects_left"] = left.Objects,
             ["room"] = room,
             ["growth_per_day"] = growth,
-            ["full_at"] = growth > 0 && room / growth < 3650 ? now + (long)Math.Round(room / growth.Value * Day) : null,
+            ["full_at"] = isRoomKnown && growth > 0 && room / growth < 3650 ? now + (long)Math.Round(room / growth.Value * Day) : null,
             ["history"] = new JsonArray([.. points.Select(static point => new JsonArray(point.Time, point.Bytes))]),
         };
     }

@@ -38,14 +38,15 @@ internal static class ResponseSchemas
         ["Assessment"] = "epoch:integer verdict:string complete:boolean conditions:string[] reasons:object[] steps:object[] "
             + "shards_moved:integer bytes_moved:integer? before:object after:object",
         ["Status"] = "fsid:string health:Health quorum_names:string[] active_manager:string monmap:object mgrmap:object osdmap:object "
-            + "fsmap:object pgmap:object",
+            + "fsmap:object pgmap:object age_s:number",
         ["Health"] = "status:string checks:HealthCheck{}",
         ["HealthCheck"] = "severity:string summary:object detail:object[] muted:boolean explanation:string command:string "
             + "remedy:string module:string",
         ["HostUsage"] = "rack:string host:string osds:any[][]",
         ["FullRatios"] = "nearfull:number? full:number?",
         ["PoolGrowth"] = "id:integer name:string stored:integer room:integer growth_per_day:number? full_at:integer? history:integer[][] "
-            + "type:string size:integer pg_num:integer applications:string[] degraded:boolean",
+            + "type:string size:integer pg_num:integer applications:string[] degraded:boolean complete:boolean full:boolean "
+            + "max_avail:integer quota_bytes_left:integer? quota_objects_left:integer?",
         ["LogEntry"] = "name:string rank:string addrs:object stamp:string seq:integer channel:string priority:string message:string",
         ["History"] = "time:integer[] series:number[]{}",
         ["Module"] = "name:string version:string language:string state:string reason:string reload_problem:string since:string "
@@ -68,7 +69,7 @@ internal static class ResponseSchemas
         ["ModuleMetric"] = "name:string type:string help:string unit:string series_count:integer time:integer[] series:number?[]{} "
             + "counts:number?[]{}",
         ["ModuleAction"] = "number:integer time:string trigger:string command:string result:string code:integer message:string",
-        ["ModuleLog"] = "next:integer lines:string[]",
+        ["ModuleLog"] = "start:integer next:integer lines:string[]",
         ["ModuleOption"] = "name:string type:string value:string default:string allowed:string description:string secret:boolean "
             + "is_set:boolean needs_reload:boolean sensitive:boolean",
     };

@@ -8,14 +8,16 @@ namespace MgrPlatform.Plugins.Rest.Overview;
 
 /// <summary>
 /// The status that <c>ceph -s</c> shows. The manager's copy of health is seconds old, so this queries the monitors. Each query adds a
-/// line to their audit log, so it is repeated only after a change, however many pages are open.
+/// line to their audit log, so it is repeated only after a change or every few seconds, however many pages are open.
 /// </summary>
 internal sealed class ClusterStatus
 {
     private const string MonitorsUnreachable = "MGR_MONITORS_UNREACHABLE";
 
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan MaxReplyAge = TimeSpan.FromSeconds(30);
+
+    /// <summary>The console asks every 5 s and discards a status after 15 s, which leaves the monitors at least 3 s to reply.</summary>
+    private static readonly TimeSpan MaxReplyAge = TimeSpan.FromSeconds(7);
 
     private readonly Lock _lock = new();
     private Task<JsonElement[]>? _replies;
@@ -35,10 +37,11 @@ internal sealed class ClusterStatus
     public async Task<JsonObject> ReadAsync(ClusterView cluster, TimeProvider time, CancellationToken cancellationToken)
     {
         await RequireMonitorsAsync(cluster, cancellationToken);
+        var (query, askedAt) = Ask(cluster, time);
         JsonElement[] replies;
         try
         {
-            replies = await Ask(cluster, time).WaitAsync(CommandTimeout, time, cancellationToken);
+            replies = await query.WaitAsync(CommandTimeout, time, cancellationToken);
         }
         catch (TimeoutException)
         {
@@ -55,6 +58,7 @@ internal sealed class ClusterStatus
         status["health"] = health;
         status["pgmap"] = JsonObject.Create(await cluster.GetAsync("pg_status", cancellationToken));
         status["active_manager"] = (await cluster.GetAsync("mgr_map", cancellationToken)).GetProperty("active_name").GetString();
+        status["age_s"] = Math.Round(time.GetElapsedTime(askedAt).TotalSeconds, 1);
         return status;
     }
 
@@ -82,7 +86,7 @@ internal sealed class ClusterStatus
         }
     }
 
-    private Task<JsonElement[]> Ask(ClusterView cluster, TimeProvider time)
+    private (Task<JsonElement[]> Replies, long AskedAt) Ask(ClusterView cluster, TimeProvider time)
     {
         lock (_lock)
         {
@@ -95,7 +99,7 @@ internal sealed class ClusterStatus
                         CephTarget.Mon, new JsonObject { ["prefix"] = "health", ["detail"] = "detail" }, CancellationToken.None));
             }
 
-            return _replies;
+            return (_replies, _askedAt);
         }
     }
 }

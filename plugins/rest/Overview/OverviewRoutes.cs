@@ -34,11 +34,12 @@ internal static class OverviewRoutes
         }),
         new("GET", Root + "/status", "Cluster status, with an explanation and a command for each health check", async context =>
             await Responses.WriteAsync(context, await status.ReadAsync(cluster, time, context.RequestAborted))),
-        new("GET", Root + "/osd_usage", "OSDs by rack and host: [id, up, in, fraction used or null, latency in ms, PGs]", async context =>
+        new("GET", Root + "/osd_usage", "OSDs by host: [id, up, in, fraction used, latency in ms, PGs]; null if unknown", async context =>
         {
             var tree = await cluster.GetAsync("osd_map_tree", context.RequestAborted);
             var usage = await cluster.GetAsync("osd_usage", context.RequestAborted);
-            await Responses.WriteAsync(context, json => WriteHosts(json, tree, usage));
+            var pgs = await cluster.GetAsync("pg_summary", context.RequestAborted);
+            await Responses.WriteAsync(context, json => WriteHosts(json, tree, usage, pgs));
         }),
         new("GET", Root + "/full_ratios", "The usage at which an OSD is nearfull and full; null if it is not set", async context =>
         {
@@ -82,7 +83,14 @@ internal static class OverviewRoutes
             : throw ProblemException.BadRequest($"invalid channel '{channel}'; use cluster or audit");
     }
 
-    private static void WriteHosts(Utf8JsonWriter json, JsonElement tree, JsonElement usage)
+    /// <summary>
+    /// Counts the PGs whose acting set has the OSD, as <c>osd df</c> does. The count that an OSD reports itself includes the PGs that it
+    /// is receiving or deleting, and stays when the OSD stops.
+    /// </summary>
+    private static Dictionary<string, double> CountPgsByOsd(JsonElement summary) => summary.At("by_osd").Members()
+        .ToDictionary(static osd => osd.Name, static osd => osd.Value.Members().Sum(static state => state.Value.GetDouble()));
+
+    private static void WriteHosts(Utf8JsonWriter json, JsonElement tree, JsonElement usage, JsonElement summary)
     {
         var nodes = tree.GetProperty("nodes").EnumerateArray().Concat(tree.GetProperty("stray").EnumerateArray())
             .Select(static node => (Id: node.GetProperty("id").GetInt32(), Node: node)).ToList();
@@ -98,6 +106,8 @@ internal static class OverviewRoutes
         }
 
         var figures = usage.EnumerateArray().ToDictionary(static row => row[0].GetInt32());
+        var pgs = CountPgsByOsd(summary);
+        var hasUnknownPgs = summary.At("all").Number("unknown") > 0;
         json.WriteStartArray();
         foreach (var host in nodes.Where(static node => node.Id >= 0).GroupBy(osd => places.GetValueOrDefault(osd.Id, Nowhere)))
         {
@@ -108,13 +118,14 @@ internal static class OverviewRoutes
             foreach (var (id, osd) in host)
             {
                 double Figure(int column) => figures.TryGetValue(id, out var row) ? row[column].GetDouble() : 0;
+                var (isUp, hasReport) = (osd.GetProperty("status").ValueEquals("up"), Figure(1) > 0);
                 json.WriteStartArray();
                 json.WriteNumberValue(id);
-                json.WriteBooleanValue(osd.GetProperty("status").ValueEquals("up"));
+                json.WriteBooleanValue(isUp);
                 json.WriteBooleanValue(osd.GetProperty("reweight").GetDouble() > 0);
-                WriteOrNull(json, Figure(1) > 0 ? Math.Round(1 - (Figure(2) / Figure(1)), 4) : null);
-                json.WriteNumberValue(Figure(3));
-                json.WriteNumberValue(Figure(5));
+                WriteOrNull(json, hasReport ? Math.Round(1 - (Figure(2) / Figure(1)), 4) : null);
+                WriteOrNull(json, hasReport && isUp ? Figure(3) : null);
+                WriteOrNull(json, pgs.TryGetValue($"{id}", out var count) ? count : hasUnknownPgs ? null : 0);
                 json.WriteEndArray();
             }
 
