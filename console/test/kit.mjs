@@ -116,7 +116,7 @@ export async function startDev(...options) {
       mkdirSync(join(cwd, 'greeter'), { recursive: true });
       writeFileSync(join(cwd, 'greeter/module.py'), GREETER);
       const manifest = {
-        name: 'greeter', version, description: 'Greets.', language: 'python',
+        name: 'greeter', version, description: 'Greets.', language: 'python', held_changes: 'succeed',
         capabilities: { commands: ['log'], health: true }, sandbox: { network: { connect: [443] } },
         pages: [{ title: 'Guest book', command: 'guests', refresh_s: 1 }],
       };
