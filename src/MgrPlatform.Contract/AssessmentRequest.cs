@@ -4,6 +4,9 @@ namespace MgrPlatform.Contract;
 /// <param name="Script">Ceph commands, as in a shell script.</param>
 public sealed record AssessmentRequest(string Script)
 {
+    /// <summary>One command in place of a script. No shell or CLI interprets its values.</summary>
+    public AssessedCommand? Command { get; init; }
+
     /// <summary>What <c>ceph -i</c> would give to the commands.</summary>
     public ReadOnlyMemory<byte> Input { get; init; }
 
@@ -28,6 +31,9 @@ public sealed record AssessmentRequest(string Script)
     /// <summary>Whether the result lists the usage of every OSD.</summary>
     public bool ListsOsds { get; init; }
 }
+
+/// <param name="Arguments">The values of each argument, as text.</param>
+public sealed record AssessedCommand(string Prefix, IReadOnlyDictionary<string, string[]> Arguments);
 
 /// <param name="Fixed">The raw usage of the empty OSD.</param>
 /// <param name="Location">The names of its CRUSH buckets, by type. Missing buckets are created.</param>

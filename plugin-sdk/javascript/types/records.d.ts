@@ -302,6 +302,10 @@ export interface PreviewRequest {
   variables?: Readonly<Record<string, string>>;
   /** Whether `#` and a space at the start of a line are a prompt, and not a comment. */
   prompts?: boolean;
+  /** One command to assess in place of a script. If Ceph would refuse it, the result has the reason `refused`. */
+  prefix?: string | null;
+  /** The values of each argument of `prefix`, as text. */
+  arguments?: Readonly<Record<string, readonly string[]>>;
   /** Whether to simulate the recovery after each failure too, which takes longer. */
   rebuilds?: boolean;
   /** Whether the result has each OSD's usage before and after. */

@@ -339,6 +339,8 @@ class _PreviewCall:
         host: str | None = None,
         variables: Mapping[str, str] | None = None,
         prompts: bool = False,
+        prefix: str | None = None,
+        arguments: Mapping[str, list[str]] | None = None,
         rebuilds: bool = False,
         osd_usage: bool = False
     ) -> PreviewResult:
@@ -350,6 +352,8 @@ class _PreviewCall:
         - `host`: The host on which the script runs, for commands such as `systemctl stop ceph.target`.
         - `variables`: The values of the variables and placeholders that the script does not set to a constant.
         - `prompts`: Whether `#` and a space at the start of a line are a prompt, and not a comment.
+        - `prefix`: One command to assess in place of a script. If Ceph would refuse it, the result has the reason `refused`.
+        - `arguments`: The values of each argument of `prefix`, as text.
         - `rebuilds`: Whether to simulate the recovery after each failure too, which takes longer.
         - `osd_usage`: Whether the result has each OSD's usage before and after."""
         change = {
@@ -359,6 +363,8 @@ class _PreviewCall:
             "host": host,
             "variables": dict(variables) if variables else None,
             "prompts": prompts,
+            "prefix": prefix,
+            "arguments": dict(arguments) if arguments else None,
         }
         request = {
             "change": _without_unset(change),

@@ -10,6 +10,9 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
     /// <summary>The module has declared it secret.</summary>
     public bool IsSecret { get; init; }
 
+    /// <summary>If false, a command line must give it as <c>--name=value</c>.</summary>
+    public bool IsPositional { get; private init; } = true;
+
     /// <summary>Empty if the module has declared none.</summary>
     public string Description { get; private init; } = "";
 
@@ -25,7 +28,10 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
             !description.TryGetProperty("req", out var required) || required.ToString() is not ("false" or "False"),
             n != "1",
             description.TryGetProperty("strings", out var strings) ? strings.GetString()!.Split('|') : [],
-            description.TryGetProperty("range", out var range) ? range.GetString() ?? "" : "");
+            description.TryGetProperty("range", out var range) ? range.GetString() ?? "" : "")
+        {
+            IsPositional = !description.TryGetProperty("positional", out var positional) || $"{positional}" is not ("false" or "False"),
+        };
     }
 
     /// <summary>Adds the description and example from the description of its command.</summary>
@@ -41,6 +47,11 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
         if (Example.Length > 0)
         {
             json["example"] = Example;
+        }
+
+        if (!IsPositional)
+        {
+            json["positional"] = false;
         }
 
         return json;

@@ -17,7 +17,7 @@ internal static class ResponseSchemas
         ["Problem"] = "type:string title:string status:integer detail:string error:string errno:integer stdout:string",
         ["CommandResult"] = "retval:integer output:any stdout:string stderr:string",
         ["Command"] = "prefix:string path:string help:string perm:string arguments:Argument[] needs_full_key:boolean shell_only:boolean",
-        ["Argument"] = "name:string type:string required:boolean schema:object description:string example:string",
+        ["Argument"] = "name:string type:string required:boolean schema:object description:string example:string positional:boolean",
         ["Accepted"] = "request_id:string",
         ["Request"] = "id:string state:string error:boolean error_message:string status:string headline:string requested_at:string "
             + "completed_at:string?",

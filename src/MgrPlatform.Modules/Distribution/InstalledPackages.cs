@@ -1,16 +1,20 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle.Data;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>What <c>module info</c> shows about a module's package. Safe from any thread.</summary>
-internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache)
+internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache, PackageReviewer reviewer)
 {
     // By module. The console polls 'module info', and a package's list of files can have megabytes.
     private readonly ConcurrentDictionary<string, (string Inputs, PackageSigner Signer)> _signers = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Rollback> _rollbacks = new(StringComparer.Ordinal);
 
     /// <returns>Null for a module that is loaded from a folder.</returns>
     public JsonObject? ToJson(string module)
@@ -20,7 +24,7 @@ internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache)
             return null;
         }
 
-        return new JsonObject
+        var json = new JsonObject
         {
             ["version"] = installation.Current.Version,
             ["sha256"] = installation.Current.Sha256,
@@ -29,6 +33,12 @@ internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache)
             ["previous_version"] = installation.Previous?.Version,
             ["watched"] = installation.Watch is not null,
         };
+        if (installation.Previous is { } previous)
+        {
+            json["rollback_needs"] = FindRollbackFlags(module, installation.Current, previous);
+        }
+
+        return json;
     }
 
     public IEnumerable<(string Label, string Value)> Describe(string module)
@@ -42,6 +52,40 @@ internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache)
         yield return ("Package:", $"{installation.Current.Version}, SHA-256 {installation.Current.Sha256}{watched}");
         yield return ("Signer:", signer?.ToString() ?? "unknown (this manager does not have the package)");
         yield return ("Previous version:", installation.Previous?.Version ?? "");
+    }
+
+    /// <summary>The flags without which <c>module rollback</c> is refused; null if this manager has not fetched that package.</summary>
+    private JsonArray? FindRollbackFlags(string module, StoredPackage current, StoredPackage previous)
+    {
+        if (FindRollback(module, current, previous) is not var (_, code, needsGrant))
+        {
+            return null;
+        }
+
+        JsonArray flags = needsGrant ? [(JsonNode)"grant"] : [];
+        var data = new StoredData(env.Backend.Store, module);
+        var plan = DataPlan.Decide(code, data, new DataOrder(DataOrder.Kind.Command), env.Options.MaxStoreCopyBytes);
+        if (plan is { IsDowngrade: true, Refusal: not null })
+        {
+            flags.Add((JsonNode)(plan.Fitting is null ? "force" : "restore_data"));
+        }
+
+        return flags;
+    }
+
+    private Rollback? FindRollback(string module, StoredPackage current, StoredPackage previous)
+    {
+        var records = new PackageRecords(env.Backend.Store);
+        var isImposed = OperatorSandbox.IsImposed(module, env.Backend.Options);
+        var inputs = $"{current.Sha256} {previous.Sha256} {records.RequiresSandbox} {isImposed}";
+        if (_rollbacks.TryGetValue(module, out var known) && known.Inputs == inputs)
+        {
+            return known;
+        }
+
+        return cache.PluginOf(module, previous.Sha256) is { Manifest: { } manifest } code
+            ? _rollbacks[module] = new Rollback(inputs, code, reviewer.RollbackNeedsGrant(records, module, manifest, current))
+            : null;
     }
 
     private (Installation Installation, PackageSigner? Signer)? Find(string module)
@@ -79,4 +123,6 @@ internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache)
             return null;
         }
     }
+
+    private sealed record Rollback(string Inputs, Plugin Code, bool NeedsGrant);
 }

@@ -21,20 +21,11 @@ internal sealed class PackageReviewer(
 
         // Ceph's modules may do anything, so a comparison with one of them would hide all that the package requests.
         var replacesCephs = replaced is null && modules.Find(module)?.Plugin is { HasCephLifeCycle: true };
-        var before = replacesCephs ? null : FindAccess(module, replaced);
-        var after = ModuleAccess.Of(manifest);
-        if (OperatorSandbox.IsImposed(module, env.Backend.Options))
-        {
-            (before, after) = (before is null ? null : Confined(before), Confined(after));
-        }
-
+        var (before, after) = AsConfined(module, replacesCephs ? null : FindAccess(module, replaced), ModuleAccess.Of(manifest));
         var difference = AccessDifference.Between(before, after);
 
         // Installing is itself the consent to capabilities and grants.
-        // Without a readable manifest, the installed version counts as sandboxed.
-        var isGuarded = replaced is null
-            ? records.RequiresSandbox && before is not null
-            : records.RequiresSandbox || before is not { Sandbox: null };
+        var isGuarded = replaced is null ? records.RequiresSandbox && before is not null : IsGuarded(records, before);
         var grantReason = isNewCode ? FindExposure(after, sha256) : null;
         if (isGuarded && !difference.Added.IsEmpty && (grantReason is null || (after.Sandbox is null && before?.Sandbox is not null)))
         {
@@ -60,6 +51,22 @@ internal sealed class PackageReviewer(
             KernelWarning = after.Sandbox is null ? null : sandboxes.Kernel.Warning,
         };
     }
+
+    /// <summary>Whether <see cref="Review"/> demands <c>--grant</c> for a rollback. Unlike that, it does not open the package.</summary>
+    public bool RollbackNeedsGrant(PackageRecords records, string module, PluginManifest previous, StoredPackage current)
+    {
+        var (before, after) = AsConfined(module, FindAccess(module, current), ModuleAccess.Of(previous));
+        return IsGuarded(records, before) && !AccessDifference.Between(before, after).Added.IsEmpty;
+    }
+
+    /// <summary>Without a readable manifest, the installed version counts as sandboxed.</summary>
+    private static bool IsGuarded(PackageRecords records, ModuleAccess? installed) =>
+        records.RequiresSandbox || installed is not { Sandbox: null };
+
+    private (ModuleAccess? Before, ModuleAccess After) AsConfined(string module, ModuleAccess? before, ModuleAccess after) =>
+        OperatorSandbox.IsImposed(module, env.Backend.Options)
+            ? (before is null ? null : Confined(before), Confined(after))
+            : (before, after);
 
     private static CommandException? RefuseOutdated(Plugin plugin) => OutdatedCode.FindRefusal(plugin) is { } reason
         ? new CommandException(

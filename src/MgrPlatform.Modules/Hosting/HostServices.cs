@@ -153,7 +153,7 @@ public static class HostServices
         .AddScoped(static s => new PackageStore(s.Get<IModuleBackend>(), s.Get<TimeProvider>()))
         .AddScoped(static s => new PackageCache(s.Get<ModuleHostOptions>()))
         .AddScoped<IPackageFiles>(static s => s.Get<PackageCache>())
-        .AddScoped(static s => new InstalledPackages(s.Get<HostEnvironment>(), s.Get<PackageCache>()))
+        .AddScoped(static s => new InstalledPackages(s.Get<HostEnvironment>(), s.Get<PackageCache>(), s.Get<PackageReviewer>()))
         .AddScoped(static s => new PackageTrust(s.Get<PackageOptions>(), s.Get<PackageCache>()))
         .AddScoped(static s => new PackageReviewer(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<SandboxPlanner>(), s.Get<PackageCache>(), s.Get<PackageTrust>()))

@@ -51,8 +51,16 @@ internal static class ChangeReader
     public static AssessmentRequest Assessment(JsonElement parameters)
     {
         var change = Section(parameters, "change", "get_assessment");
-        return new AssessmentRequest(Read(change, "script", "be a string", Name) ?? "")
+        var (script, prefix) = (Read(change, "script", "be a string", Name) ?? "", Read(change, "prefix", "be a string", Name));
+        var arguments = Read(change, "arguments", "map names to lists of strings", static given => Map(given, Names)) ?? [];
+        if (prefix is null ? arguments.Count > 0 : script.Length > 0)
         {
+            throw new ModuleCallException(-Errno.Invalid, "give either 'script', or 'prefix' with its 'arguments'");
+        }
+
+        return new AssessmentRequest(script)
+        {
+            Command = prefix is null ? null : new AssessedCommand(prefix, arguments),
             Input = Read(change, "input", "be base64", static input => input.GetBytesFromBase64()),
             Host = Read(change, "host", "be a string", Name),
             Variables = Read(change, "variables", "map names to strings", static variables => Map(variables, Name)) ?? [],
@@ -88,7 +96,7 @@ internal static class ChangeReader
 
     private static string[] CrushCommands(JsonElement list)
     {
-        string[] commands = [.. list.EnumerateArray().Select(Name)];
+        var commands = Names(list);
         var areKnown = Array.TrueForAll(commands, static command => CrushVerbs.Contains(command.Split(' ')[0]));
         return areKnown && commands.Length <= MaxCrushCommands ? commands : throw new FormatException();
     }
@@ -136,6 +144,8 @@ internal static class ChangeReader
 
     private static int?[] Shards(JsonElement osds) =>
         [.. osds.EnumerateArray().Select(static osd => osd.ValueKind == JsonValueKind.Null ? (int?)null : osd.GetInt32())];
+
+    private static string[] Names(JsonElement list) => [.. list.EnumerateArray().Select(Name)];
 
     private static string Name(JsonElement name) => name.GetString() ?? throw new FormatException();
 

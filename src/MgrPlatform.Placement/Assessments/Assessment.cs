@@ -67,7 +67,7 @@ internal sealed class Assessment
             assessment._timeline.Advance(map, removesUpmaps: true);
         }
 
-        if (request.Script.Length > 0 || request.NewOsds.Count > 0)
+        if (request.Script.Length > 0 || request.Command is not null || request.NewOsds.Count > 0)
         {
             assessment.Simulate(request, cancellationToken);
         }

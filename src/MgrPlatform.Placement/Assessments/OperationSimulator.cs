@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Placement.Runbooks;
 using MgrPlatform.Wire.Maps.Osd;
@@ -105,7 +106,7 @@ internal sealed class OperationSimulator
         {
             case Verb.Send:
                 step.Meanings.Add(string.Join(' ', first.Words));
-                var outcome = Send(first.Words);
+                var outcome = Send(first.Words, first.Command);
                 step.Add(outcome);
                 step.Add(new Outcome { Reason = CommandEffects.FindMissingTarget(outcome.Reply) });
                 break;
@@ -254,7 +255,7 @@ internal sealed class OperationSimulator
         }
     }
 
-    private Outcome Send(string[] words)
+    private Outcome Send(string[] words, JsonObject? command = null)
     {
         if (words is ["auth", "del" or "rm", var entity] && entity.Split('.', 2) is ["osd" or "mgr" or "mds", var id] parts)
         {
@@ -266,7 +267,7 @@ internal sealed class OperationSimulator
             }
         }
 
-        return Services.Run(words) ?? _simulator.Run(words);
+        return Services.Run(words) ?? _simulator.Run(words, command);
     }
 
     private Outcome Answer(Operation check)

@@ -16,7 +16,9 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
     public List<Step> Run(CancellationToken cancellationToken)
     {
         RequireKnown(request.Host is { } host ? [new Target(Place: host)] : []);
-        var commands = ScriptReader.Read(request, OutputOf).FindAll(IsCommand);
+        List<ScriptCommand> commands = request.Command is { } given
+            ? [new ScriptCommand(1, given.Prefix, []) { Given = given }]
+            : ScriptReader.Read(request, OutputOf).FindAll(IsCommand);
         foreach (var command in commands)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -59,6 +61,11 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
         catch (NotSimulatedException gap)
         {
             step.Add(new Outcome(gap.Message));
+        }
+        catch (Commands.CommandException error) when (step.Command.Given is not null)
+        {
+            // An error of the call would not show whether the command or the assessment has failed.
+            step.Add(new Outcome { Reason = Reason.Unsafe("refused", error.Message) });
         }
         catch (Commands.CommandException error) when (translated is not null && FindGap() is { } line)
         {
@@ -187,6 +194,7 @@ internal sealed class RunbookSimulator(OperationSimulator operations, Assessment
 
     private Operation[] Translate(ScriptCommand command) => command switch
     {
+        { Given: { } given } => GivenCommand.Translate(given),
         { Gap: { } gap } => throw new NotSimulatedException(gap),
         { IsComment: true } => throw new NotSimulatedException(
             "it may be a comment or root's prompt; use --prompts for prompts, or start a comment with ##"),

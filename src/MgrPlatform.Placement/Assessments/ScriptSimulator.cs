@@ -43,16 +43,17 @@ internal sealed class ScriptSimulator(Timeline timeline, ReadOnlyMemory<byte> in
         return ids;
     }
 
+    /// <param name="command">The map that the words stand for; null to bind them as Ceph's CLI does.</param>
     /// <exception cref="CommandException">Ceph would refuse the command.</exception>
-    public Outcome Run(string[] words) => words switch
+    public Outcome Run(string[] words, JsonObject? command = null) => words switch
     {
-        _ when words.Any(static word => word is "-i" or "--in-file") => new(Gap: "it reads a file"),
+        _ when command is null && words.Any(static word => word is "-i" or "--in-file") => new(Gap: "it reads a file"),
         _ when CommandEffects.IsHarmless(words) => new(),
         ["pg" or "tell", var pg, "mark_unfound_lost", "revert" or "delete"] => GiveUpUnfound(pg),
         ["config", "set", var who, var name, var value, ..] => Configure(who, name, value),
         ["config", "rm", var who, var name] => Configure(who, name, null),
-        ["osd", "crush" or "purge", ..] => EditCrush(words),
-        _ => Send(words),
+        ["osd", "crush" or "purge", ..] => EditCrush(words, command),
+        _ => Send(words, command),
     };
 
     /// <summary>Passes the map on to the timeline. Several commands can come before that, and are then judged together.</summary>
@@ -87,11 +88,11 @@ internal sealed class ScriptSimulator(Timeline timeline, ReadOnlyMemory<byte> in
     public void Dispose() => _monitor.Dispose();
 
     /// <summary>Our monitors cannot change the older kinds of bucket, but Ceph's can.</summary>
-    private Outcome EditCrush(IReadOnlyList<string> words)
+    private Outcome EditCrush(IReadOnlyList<string> words, JsonObject? command)
     {
         try
         {
-            return Send(words);
+            return Send(words, command);
         }
         catch (CommandException error) when (Math.Abs(error.Errno) == Errno.NotSupported)
         {
@@ -99,9 +100,9 @@ internal sealed class ScriptSimulator(Timeline timeline, ReadOnlyMemory<byte> in
         }
     }
 
-    private Outcome Send(IReadOnlyList<string> words)
+    private Outcome Send(IReadOnlyList<string> words, JsonObject? given)
     {
-        var binding = ArgumentBinder.Bind(Table, words);
+        var binding = given is null ? ArgumentBinder.Bind(Table, words) : new CommandBinding(Table.Find($"{given["prefix"]}"), given, "");
         if (binding is not { Command: { } command, Entry: { } entry })
         {
             return binding.Entry is null

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace MgrPlatform.Placement.Runbooks;
 
 internal enum Verb
@@ -56,6 +58,9 @@ internal sealed record Target(string? Type = null, string? Id = null, string? Pl
 internal sealed record Operation(Verb Verb, Target Target)
 {
     public string[] Words { get; private init; } = [];
+
+    /// <summary>The command map that <see cref="Words"/> stand for; null if they have yet to be bound.</summary>
+    public JsonObject? Command { get; init; }
 
     /// <summary>Whether it only asks if a change is safe.</summary>
     public bool IsCheck => Verb == Verb.CheckStop || CephLine.IsCheck(Words);

@@ -1,9 +1,14 @@
+using MgrPlatform.Contract;
+
 namespace MgrPlatform.Placement.Shell;
 
 /// <summary>One command of a script, after its loops and variables have been expanded.</summary>
 /// <param name="Words">The program and its arguments, without wrappers. They can contain an <see cref="UnknownValue"/>.</param>
 internal sealed record ScriptCommand(int Line, string Text, IReadOnlyList<string> Words)
 {
+    /// <summary>The command that the request has in place of a script. It has no words.</summary>
+    public AssessedCommand? Given { get; init; }
+
     /// <summary>The host that <c>ssh</c> runs it on.</summary>
     public string? RemoteHost { get; init; }
 

@@ -16,6 +16,8 @@ internal static class ProtocolJson
     public static JsonNode? From(IReadOnlyDictionary<string, IReadOnlyList<int>>? map) =>
         Map(map, static numbers => List(numbers, static number => number));
 
+    public static JsonNode? From(IReadOnlyDictionary<string, IReadOnlyList<string>>? map) => Map(map, static texts => From(texts));
+
     private static JsonObject? Map<T>(IReadOnlyDictionary<string, T>? map, Func<T, JsonNode?> convert) =>
         map is null ? null : new JsonObject(map.Select(pair => KeyValuePair.Create(pair.Key, convert(pair.Value))));
 

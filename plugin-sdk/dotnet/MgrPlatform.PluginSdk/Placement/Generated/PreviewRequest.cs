@@ -24,6 +24,12 @@ public sealed class PreviewRequest
     /// <summary>Whether <c>#</c> and a space at the start of a line are a prompt, and not a comment.</summary>
     public bool Prompts { get; init; }
 
+    /// <summary>One command to assess in place of a script. If Ceph would refuse it, the result has the reason <c>refused</c>.</summary>
+    public string? Prefix { get; init; }
+
+    /// <summary>The values of each argument of <c>prefix</c>, as text.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>> Arguments { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
+
     /// <summary>Whether to simulate the recovery after each failure too, which takes longer.</summary>
     public bool Rebuilds { get; init; }
 
@@ -42,6 +48,8 @@ public sealed class PreviewRequest
             ["host"] = Host,
             ["variables"] = Hosting.ProtocolJson.From(Variables),
             ["prompts"] = Prompts,
+            ["prefix"] = Prefix,
+            ["arguments"] = Hosting.ProtocolJson.From(Arguments),
         }.WithoutUnset(),
     };
 }
