@@ -18,6 +18,9 @@ export function sentence(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** The request may have arrived, so a change that fails with this error may have been made. */
+export class NoReplyError extends Error {}
+
 /** A command that failed, and printed something all the same. */
 class CommandError extends Error {
   readonly stdout: string;
@@ -45,9 +48,9 @@ async function request(path: string, settings: RequestInit): Promise<Response> {
   const key = sessionStorage.getItem('key');
   const response = await fetch(ROOT + path, { ...settings, headers: key ? { Authorization: `Bearer ${key}` } : {} }).catch(() => {
     if (settings.signal?.aborted) {
-      throw new Error('The request to the manager timed out.');
+      throw new NoReplyError('The request to the manager timed out.');
     }
-    throw new Error("The manager is not responding. After a failover, 'ceph mgr services' shows the new address.");
+    throw new NoReplyError("The manager is not responding. After a failover, 'ceph mgr services' shows the new address.");
   });
   if (response.status === 401) {
     setKey('');
@@ -56,6 +59,9 @@ async function request(path: string, settings: RequestInit): Promise<Response> {
   }
   if (!response.ok) {
     const { detail = `The request failed with HTTP status ${response.status}.`, stdout } = await response.json().catch(() => ({}));
+    if ([502, 504].includes(response.status) && !stdout) {
+      throw new NoReplyError(detail); // A proxy has lost the manager, or the manager has stopped waiting for the command.
+    }
     throw stdout ? new CommandError(detail, stdout) : new Error(detail);
   }
   return response;
@@ -75,10 +81,21 @@ export function queryOf(values: Values): string {
 
 export async function run(prefix: string, values: Values, onlyReads = false): Promise<Reply> {
   const command = { ...values, prefix };
-  if (onlyReads) {
-    return (await request(`cluster/command?${queryOf(command)}`, {})).json();
-  }
-  return (await request('cluster/command', { method: 'POST', body: JSON.stringify(command) })).json();
+  const response = await (onlyReads
+    ? request(`cluster/command?${queryOf(command)}`, {})
+    : request('cluster/command', { method: 'POST', body: JSON.stringify(command) }));
+  return response.json().catch(() => {
+    throw new NoReplyError("The manager's reply is incomplete.");
+  });
+}
+
+/** Unlike run(), it times out. A monitor command gets no reply while the monitors have no quorum. */
+export const query = (command: Values): Promise<Reply> => get<Reply>(`cluster/command?${queryOf(command)}`);
+
+/** The line that creates a key, which the refusal of a request without a key ends with. A sidecar's is not for Ceph's CLI. */
+export async function readKeyAdvice(): Promise<string | undefined> {
+  const { detail } = await (await fetch(`${ROOT}session`, { signal: AbortSignal.timeout(PATIENCE_MS) })).json();
+  return /run: (.+)/.exec(detail)?.[1];
 }
 
 /** Server-sent events, read by hand: EventSource cannot send a header. */

@@ -1,9 +1,11 @@
 // The host's assessment of a change, as the confirmation shows it.
 import { useContext, useState } from 'preact/hooks';
 import { post, type Values } from './api';
+import { plainTextOf, type Signature } from './commandModel';
 import { bytes, count, percent } from './format';
-import { useRepeat } from './hooks';
+import { ClusterContext, useRepeat } from './hooks';
 import { HostContext, isBuiltIn, isForHost } from './moduleHost';
+import { explainRefusal } from './outcome';
 import type { Note, Table } from './outputModel';
 
 const TIMEOUT_SECONDS = 60;
@@ -29,6 +31,8 @@ export interface Review {
   comparison?: Table;
   /** What the user must agree to before the change can run. The agreement holds only while the key stays the same. */
   override?: { key: string; text: string };
+  /** No override helps. */
+  isRefused?: boolean;
 }
 
 const plain = (text: string) => ({ severity: '', text });
@@ -64,18 +68,22 @@ function comparisonOf({ before, after, conditions, shards_pending: pending, shar
   return rows.some(([, one, other]) => one !== other) ? { columns, rows } : undefined;
 }
 
-function overrideOf({ verdict, complete, reasons }: Assessment, destroys: boolean): Review['override'] {
+function overrideOf({ verdict, complete, reasons }: Assessment, removes: boolean): Review['override'] {
   if (verdict === 'unsafe') {
     const codes = reasons.filter(({ severity }) => severity === 'unsafe').map(({ code }) => code);
     return { key: `unsafe ${codes}`, text: 'Run it although it is unsafe' };
   }
   // Many routine commands are not simulated. Asking for each would teach the user to agree without reading.
-  const isRisky = !complete && (destroys || reasons.some(({ code }) => code === 'unknown_sizes'));
+  const isRisky = !complete && (removes || reasons.some(({ code }) => code === 'unknown_sizes'));
   return isRisky ? { key: 'incomplete', text: 'Run it although the assessment is incomplete' } : undefined;
 }
 
-function reviewOf(assessment: Assessment, destroys: boolean): Review {
+function reviewOf(assessment: Assessment, removes: boolean): Review {
   const { verdict, complete, conditions, reasons, shards_moved: shards, bytes_moved: size } = assessment;
+  const refusal = reasons.find(({ code }) => code === 'refused');
+  if (refusal) {
+    return { note: { title: 'Ceph would refuse this', severity: 'warning', lines: [plain(explainRefusal(refusal.text))] }, isRefused: true };
+  }
   const remedies = new Set(reasons.flatMap(({ remedy }) => remedy ?? []));
   const movement = shards > 0 && complete && size !== null ? [`Data to move: ${bytes(size)}.`] : [];
   return {
@@ -85,23 +93,32 @@ function reviewOf(assessment: Assessment, destroys: boolean): Review {
       lines: [...conditions.map((text) => plain(`Now: ${text}`)), ...reasons, ...[...movement, ...remedies].map(plain)],
     },
     comparison: complete ? comparisonOf(assessment) : undefined,
-    override: overrideOf(assessment, destroys),
+    override: overrideOf(assessment, removes),
   };
 }
 
-/** Assesses a command line, and again when the cluster changes, because the dialog can stay open for long. */
-export function useReview(line: string, { inbuf }: Values, destroys: boolean): Review {
+/** Assesses a command, and again when the cluster changes, because the dialog can stay open for long. */
+export function useReview(command: Signature, values: Values, removes: boolean): Review {
   const host = useContext(HostContext);
-  const command = line.slice('ceph '.length);
-  const [review, setReview] = useState(isBuiltIn(host, command) ? NOT_SIMULATED : PENDING);
-  const failure = useRepeat(line, async () => {
-    if (!isBuiltIn(host, command)) {
+  const { problem } = useContext(ClusterContext);
+  const text = plainTextOf(command, values);
+  const [review, setReview] = useState(PENDING);
+  const failure = useRepeat(`${text} ${problem !== ''}`, async () => {
+    if (problem) {
+      setReview(PENDING); // The verdict from before the outage must not return after it.
+    } else if (!isBuiltIn(host, text)) {
       // The commands of some of Ceph's modules are simulated.
-      const assessment = await post<Assessment>('cluster/assessment', { script: line, inbuf }, TIMEOUT_SECONDS);
+      const { inbuf, ...given } = values;
+      const body = { command: { ...given, prefix: command.prefix }, inbuf };
+      const assessment = await post<Assessment>('cluster/assessment', body, TIMEOUT_SECONDS);
       const isUnknown = !assessment.complete && assessment.reasons.every(({ code }) => code === 'not_simulated');
-      const found = reviewOf(assessment, destroys);
-      setReview(isUnknown && isForHost(host, command) ? { ...found, ...NOT_SIMULATED } : found);
+      const found = reviewOf(assessment, removes);
+      setReview(isUnknown && isForHost(host, text) ? { ...found, ...NOT_SIMULATED } : found);
     }
   }, REFRESH_SECONDS, ['osd_map', 'mon_map', 'fs_map']);
-  return failure ? reviewOfFailure(failure) : review;
+  if (isBuiltIn(host, text)) {
+    return NOT_SIMULATED;
+  }
+  // The manager goes on assessing with its last maps while it cannot reach the monitors.
+  return failure || problem ? reviewOfFailure(failure || problem) : review;
 }

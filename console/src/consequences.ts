@@ -22,12 +22,25 @@ const CHANGES: [RegExp, string][] = [
   [/^module job pause$/, 'Job {job} will start no further step until it is resumed. Changes that it has made stay in effect.'],
   [/^module job resume$/, 'Job {job} of module {module} will continue.'],
   [/^module job cancel$/, 'Job {job} of module {module} will be cancelled. It cannot be resumed.'],
-  [/^config set$/, '{name} will be set to {value}.'],
-  [/^config rm$/, '{name} will be reset to its default.'],
+  [/^config set$/, '{name} will be set to {value} for {who}.'],
+  [/^config rm$/, '{name} will be removed for {who}.'],
   [/^mgr fail$/, 'A standby manager will become active. The console will be at its address.'],
 ];
 
 const REMOVES = /\b(rm\w*|remove|del|delete|destroy|purge|zap|prune|clear|reset|erase)\b/;
+
+// Many other commands remove only a flag or a setting, which another command brings back.
+const DESTROYS = /^(osd (rm|purge|destroy|pool (rm|delete))|fs (rm|reset|(volume|subvolume|subvolumegroup)( \w+)? rm)|crash (rm|prune))$/;
+
+export interface Consequence {
+  text: string;
+  /** An incomplete assessment then needs an override. */
+  removes: boolean;
+  /** It cannot be undone. */
+  destroys: boolean;
+}
+
+const harmless = (text: string): Consequence => ({ text, removes: false, destroys: false });
 
 function consequenceOfMode({ module, mode }: Values): string {
   if (mode !== 'observe') {
@@ -38,20 +51,20 @@ function consequenceOfMode({ module, mode }: Values): string {
 }
 
 /** What a command does, in words that name what is lost. */
-export function consequenceOf(prefix: string, values: Values, help = ''): { text: string; destroys: boolean } {
+export function consequenceOf(prefix: string, values: Values, help = ''): Consequence {
   if (prefix === 'module mode') {
-    return { text: consequenceOfMode(values), destroys: false };
+    return harmless(consequenceOfMode(values));
   }
   if (prefix === 'mgr module disable' && values.module === 'rest') {
-    const text = "This console and the REST API will stop. To start them again, run 'ceph mgr module enable rest' in a shell.";
-    return { text, destroys: false };
+    return harmless("This console and the REST API will stop. To start them again, run 'ceph mgr module enable rest' in a shell.");
   }
   const quoted = (value: Values[string]) => `“${[value].flat().join(', ')}”`;
   const known = [...LOSSES, ...CHANGES].find(([words]) => words.test(prefix));
   if (known) {
-    return { text: known[1].replace(/\{(\w+)\}/g, (_blank, name: string) => quoted(values[name])), destroys: LOSSES.includes(known) };
+    const isLoss = LOSSES.includes(known);
+    return { text: known[1].replace(/\{(\w+)\}/g, (_blank, name: string) => quoted(values[name])), removes: isLoss, destroys: isLoss };
   }
   // Help with placeholders, such as 'set <key>', says less than the command line.
   const text = /<\w+>/.test(help) ? '' : help.replace(/^./, (first) => first.toUpperCase());
-  return { text, destroys: REMOVES.test(prefix.replaceAll('_', ' ')) };
+  return { text, removes: REMOVES.test(prefix.replaceAll('_', ' ')), destroys: DESTROYS.test(prefix) };
 }

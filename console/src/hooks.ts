@@ -1,9 +1,12 @@
 import { createContext, type RefObject } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, get, sentence, type Session } from './api';
+import type { ClusterState } from './clusterState';
 import type { PagesByModule } from './pageModel';
 
 export const SessionContext = createContext<Session>({ name: '', read_only: true });
+
+export const ClusterContext = createContext<ClusterState>({ problem: '' });
 
 /** The pages of the modules that are running. */
 export const PagesContext = createContext<PagesByModule>({});

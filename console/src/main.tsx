@@ -2,9 +2,9 @@ import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { events, get, listen, setKey, type Session } from './api';
 import { DownContext, useDown, useStatus } from './clusterState';
-import { PagesContext, SessionContext, useLive } from './hooks';
+import { ClusterContext, PagesContext, SessionContext, useLive } from './hooks';
 import { RatiosContext, type FullRatios } from './limits';
-import { HostContext, MANAGER, type ModuleHost } from './moduleHost';
+import { HostContext, MANAGER, withHints, type ModuleHost } from './moduleHost';
 import { linkToPage, type PagesByModule } from './pageModel';
 import { Cluster } from './pages/Cluster';
 import { Commands } from './pages/Commands';
@@ -16,6 +16,7 @@ import { Modules } from './pages/Modules';
 import { Osds } from './pages/Osds';
 import { Pools } from './pages/Pools';
 import { Health } from './parts/Health';
+import { Problem } from './parts/Notes';
 import { ObserveNote } from './parts/ObserveNote';
 import { DEFAULT_RANGE, RangeContext } from './parts/TimeRange';
 
@@ -49,7 +50,7 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
   const range = useState(Number(sessionStorage.getItem('range')) || DEFAULT_RANGE);
   useEffect(() => sessionStorage.setItem('range', String(range[0])), [range[0]]);
   const [modulePages] = useLive<PagesByModule>('page', 3, ['changed']);
-  const [host = MANAGER] = useLive<ModuleHost>('module_host', 3, ['changed']);
+  const [host, hostProblem] = useLive<ModuleHost>('module_host', 3, ['changed']);
   const [ratios = {}] = useLive<FullRatios>('cluster/full_ratios', 30, ['osd_map']);
   const cluster = useStatus();
   const down = useDown(cluster.status);
@@ -74,31 +75,38 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
       <DownContext.Provider value={down}>
         <header class={isMenuOpen ? 'open' : ''}>
           <b class="brand"><img src="icon.svg" alt="" /><span class="wide">MgrPlatform</span></b>
-          <Health {...cluster} />
+          <Health {...cluster} problem={withHints(host ?? MANAGER, cluster.problem)} />
           <button class="menu" aria-expanded={isMenuOpen} onClick={() => setMenuOpen(!isMenuOpen)}>Menu</button>
           <Navigation {...{ page, module, modulePages }} onChoose={() => setMenuOpen(false)} />
           <div class="bar account">
-            {host.cli !== MANAGER.cli && <span class="badge info">sidecar</span>}
+            {host && host.cli !== MANAGER.cli && <span class="badge info">sidecar</span>}
             <span class="faint grow">{session.name}{session.read_only && ' (read-only)'}</span>
             <button onClick={switchTheme} aria-label="Switch between light and dark theme">◐</button>
             {session.name && <button onClick={onLeave}>Log out</button>}
           </div>
         </header>
         <main>
-          <HostContext.Provider value={host}>
-            <ObserveNote module={module} />
-            <RangeContext.Provider value={range}>
-              <RatiosContext.Provider value={ratios}>
-                {page === 'cluster' && <PagesContext.Provider value={modulePages ?? {}}><Cluster {...cluster} /></PagesContext.Provider>}
-                {page === 'osds' && <Osds {...cluster} />}
-                {page === 'pools' && <Pools {...cluster} />}
-                {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
-                {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
-                {page === 'logs' && <Logs />}
-                {module && <ModulePages key={module} module={module} id={tab} query={query} all={modulePages} />}
-              </RatiosContext.Provider>
-            </RangeContext.Provider>
-          </HostContext.Provider>
+          {/* Without the host, a sidecar's pages would show lines that change the cluster's manager. */}
+          {!host ? <Problem text={hostProblem} /> : (
+            <HostContext.Provider value={host}>
+              <ClusterContext.Provider value={cluster}>
+                <ObserveNote module={module} />
+                <RangeContext.Provider value={range}>
+                  <RatiosContext.Provider value={ratios}>
+                    {page === 'cluster' && (
+                      <PagesContext.Provider value={modulePages ?? {}}><Cluster {...cluster} /></PagesContext.Provider>
+                    )}
+                    {page === 'osds' && <Osds {...cluster} />}
+                    {page === 'pools' && <Pools {...cluster} />}
+                    {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
+                    {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
+                    {page === 'logs' && <Logs />}
+                    {module && <ModulePages key={module} module={module} id={tab} query={query} all={modulePages} />}
+                  </RatiosContext.Provider>
+                </RangeContext.Provider>
+              </ClusterContext.Provider>
+            </HostContext.Provider>
+          )}
         </main>
       </DownContext.Provider>
     </SessionContext.Provider>

@@ -13,8 +13,15 @@ export function isForHost(host: ModuleHost, command: string): boolean {
   return isBuiltIn(host, command) || host.commands.some((prefix) => `${command} `.startsWith(`${prefix} `));
 }
 
-/** Looks one command up in the host's lists. A line from a module's reply needs no lookup, because the host has addressed it. */
+/** What an operator types before a command. */
+export const programFor = (host: ModuleHost, command: string): string => (isForHost(host, command) ? host.cli : MANAGER.cli);
+
+/** Addresses a finished line for Ceph's CLI. A line from a module's reply needs none of this, because the host has addressed it. */
 export function lineFor(host: ModuleHost, line: string): string {
-  const command = line.slice('ceph '.length);
-  return line.startsWith('ceph ') && isForHost(host, command) ? `${host.cli} ${command}` : line;
+  return line.replace(/^ceph (.*)/s, (_line, command: string) => `${programFor(host, command)} ${command}`);
+}
+
+/** Addresses the commands that a message suggests as 'ceph ...'. */
+export function withHints(host: ModuleHost, text: string): string {
+  return text.replace(/'(ceph [^'\n]+)'/g, (_hint, line: string) => `'${lineFor(host, line)}'`);
 }

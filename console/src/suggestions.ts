@@ -1,7 +1,7 @@
 // The examples and choices that a module's page declares for its fields.
 import { createContext } from 'preact';
 import { useState } from 'preact/hooks';
-import { get, queryOf, sentence, type Reply, type Values } from './api';
+import { get, query, sentence } from './api';
 import { useRepeat } from './hooks';
 import { isTable } from './outputModel';
 import type { Page, PageArgument } from './pageModel';
@@ -13,9 +13,6 @@ export interface Suggestion { example: string; choices?: string[]; problem?: str
 
 /** By argument name. */
 export const SuggestionsContext = createContext(new Map<string, Suggestion>());
-
-/** Unlike run(), it times out. A monitor command gets no reply while the monitors have no quorum. */
-const query = (command: Values) => get<Reply>(`cluster/command?${queryOf(command)}`);
 
 const CLUSTER_LISTS = {
   pools: async () => (await get<{ name: string }[]>('cluster/pool')).map(({ name }) => name),

@@ -203,7 +203,7 @@ test('a deletion names the loss, Enter is no yes, and the override runs it', asy
 
 test('a command that needs a shell cannot be run, and disabling rest warns that the console stops', async () => {
   await go(page, 'commands/module+install');
-  await see(page, 'Run it with the ceph CLI');
+  await see(page, 'Run it in a shell');
   await see(page, 'The checksum that the package must have');
   assert.ok(await page.getByRole('button', { name: 'Run', exact: true }).isDisabled());
   await fillCommand(page, 'mgr module disable', { module: 'rest' });

@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 
-const MGRP = resolve(process.env.MGRP ?? join(import.meta.dirname, '../../artifacts/bin/MgrPlatform.Cli/debug/mgrp'));
+export const MGRP = resolve(process.env.MGRP ?? join(import.meta.dirname, '../../artifacts/bin/MgrPlatform.Cli/debug/mgrp'));
 const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 120_000);
 const DESKTOP = { width: 1360, height: 800 };
 const PHONE = { width: 390, height: 800 };

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { checkLayout, fillCommand, go, launch, logIn, open, press, see, startDev, startSidecar, submit } from './kit.mjs';
+import { checkLayout, fillCommand, go, hold, launch, logIn, open, press, see, startDev, startSidecar, submit } from './kit.mjs';
 
 test('the console of a sidecar reports what it cannot do, and the commands that it offers work', async (context) => {
   const dev = await startDev('--dir', 'cluster', '--mgrs', '1');
@@ -20,6 +20,7 @@ test('the console of a sidecar reports what it cannot do, and the commands that 
     await see(place, 'Copied');
     return page.evaluate(() => navigator.clipboard.readText());
   }
+  await see(page, 'To create one, run mgrp ceph --dir DIR auth_key_create NAME.');
   await logIn(page, sidecar.key);
 
   for (const hash of ['cluster', 'osds', 'pools', 'modules', 'commands', 'logs', 'pages/greeter', 'modules/greeter']) {
@@ -33,6 +34,12 @@ test('the console of a sidecar reports what it cannot do, and the commands that 
   await press(page, 'Run mgr module disable');
   await see(page.getByRole('alert'), /nothing was sent; to allow changes, run: mgrp ceph --dir '.*side car' module mode rest act/);
   if (process.env.SCREENSHOT) await page.screenshot({ path: process.env.SCREENSHOT });
+
+  await fillCommand(page, 'mgr module disable', { module: 'rest' });
+  await see(page.getByRole('dialog'), /run 'mgrp ceph --dir .* mgr module enable rest' in a shell/);
+  await press(page, 'Cancel');
+  await go(page, 'pages/greeter');
+  await see(page.getByRole('main'), /^mgrp ceph --dir .* guests$/);
 
   await go(page, 'commands/config+set');
   assert.match(await page.locator('a.choice').first().innerText(), /^status\n/);
@@ -70,6 +77,14 @@ test('the console of a sidecar reports what it cannot do, and the commands that 
   await go(page, 'commands/announce');
   await submit(page, 'announce', { text: 'sent for real' });
   assert.match(await dev.ceph('--dir', 'cluster', 'log', 'last', '100'), /sent for real/);
+
+  await go(page, 'modules/greeter');
+  await page.getByLabel('word', { exact: true }).fill('ahoy');
+  await press(page, 'Save word');
+  const saving = await hold(page, '**/cluster/command', () => press(page, 'Run config set'));
+  await see(page.locator('.toast'), /^Running: mgrp ceph --dir .* config set mgr mgr\/greeter\/word ahoy/);
+  await saving.release();
+  await see(page.locator('.toast'), /^word is now “ahoy”\.$/);
 
   dev.type('stop mon.a');
   await see(page.getByRole('banner'), 'Health unknown');

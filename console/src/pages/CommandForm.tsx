@@ -1,18 +1,19 @@
 import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { events, outputOf, queryOf, run, sentence, type Reply, type Values } from '../api';
-import type { Argument, Command } from '../commandModel';
-import { dateTime, shellLine } from '../format';
+import { events, outputOf, queryOf, run, type Reply, type Values } from '../api';
+import { hasAdminFlag, isSecret, type Argument, type Command } from '../commandModel';
+import { dateTime } from '../format';
 import { SessionContext } from '../hooks';
+import { messageOfFailure, watchReply, type Message } from '../outcome';
 import type { Section } from '../pageModel';
 import { ReplyView, VIEWS, type View } from '../parts/ReplyView';
 import { Confirm } from '../parts/Confirm';
-import { Problem, ShellLine } from '../parts/Notes';
+import { CommandLine, MessageView } from '../parts/Notes';
 import { StructuredOutput } from '../parts/StructuredOutput';
 import { SuggestionsContext, type Suggestion } from '../suggestions';
 
-interface Outcome { reply?: Reply; failure?: string; isRunning?: boolean; time?: number }
+/** `request` identifies the run, so that a late reply to other values is dropped. */
+interface Outcome { request?: symbol; reply?: Reply; failure?: Message; overdue?: Message; isRunning?: boolean; time?: number }
 
-const HIDDEN = '***';
 const MAX_QUERY_LENGTH = 8000;
 
 const TYPE_HINTS: Record<string, string | undefined> = {
@@ -20,14 +21,6 @@ const TYPE_HINTS: Record<string, string | undefined> = {
   CephPgid: 'e.g. 1.2f', CephName: 'e.g. mon.a', CephIPAddr: 'e.g. 192.0.2.1', CephEntityAddr: 'e.g. 192.0.2.1:6800/0', CephUUID: 'UUID',
   CephFilepath: 'path',
 };
-
-const isSecret = ({ schema }: Argument) => (schema.items ?? schema).format === 'password';
-
-/** The values as the page may show them. */
-function withoutSecrets(command: Command, values: Values): Values {
-  const secrets = command.arguments.filter((argument) => isSecret(argument) && argument.name in values);
-  return { ...values, ...Object.fromEntries(secrets.map(({ name }) => [name, HIDDEN])) };
-}
 
 /** What an empty field shows. */
 function hintOf({ type, schema, example }: Argument, suggestion?: Suggestion): string {
@@ -90,23 +83,12 @@ export function valuesOf(form: HTMLFormElement, fields: Argument[]): Values {
   return values;
 }
 
-/** What is required goes by position; the rest by name, for one before it may be left out. */
-export function lineOf(command: Command, values: Values): string {
-  const words = command.arguments.flatMap(({ name, required, schema }, index) => {
-    const value = values[name] ?? (required ? name.toUpperCase() : []);
-    const option = `--${name.replaceAll('_', '-')}`;
-    const earlier = command.arguments.slice(0, index);
-    const isPlainChoice = schema.enum && (earlier.every((one) => one.required) || String(value).startsWith('--'));
-    const isPlain = required || isPlainChoice || (schema.items && !earlier.some((one) => one.schema.items));
-    const isFlag = schema.type === 'boolean' && !required && String(value) === 'true';
-    return isFlag ? [option] : [value].flat().map((one) => (isPlain ? `${one}` : `${option}=${one}`));
-  });
-  return shellLine(['ceph', ...command.prefix.split(' '), ...words, ...(values.inbuf ? ['-i', 'FILE'] : [])]);
-}
-
 function obstacleOf(command: Command, values: Values, isReadOnly: boolean): string {
   if (command.shell_only) {
-    return 'This command needs rights that the console does not have, such as to read keys or install code. Run it with the ceph CLI.';
+    return 'This command needs rights that the console does not have, such as to read keys or install code. Run it in a shell.';
+  }
+  if (hasAdminFlag(command.prefix, values)) {
+    return 'These flags need rights that the console does not have. Run the command in a shell.';
   }
   if (isReadOnly && command.needs_full_key) {
     return 'This command requires a full API key.';
@@ -132,9 +114,17 @@ function StructuredResult({ reply, time, section }: { reply: Reply; time: number
   );
 }
 
+function Failure({ message }: { message: Message }) {
+  const box = useRef<HTMLDivElement>(null);
+  // A long form fills the screen.
+  useLayoutEffect(() => void box.current!.scrollIntoView({ block: 'nearest' }), [message]);
+  return <div ref={box}><MessageView message={message} /></div>;
+}
+
 /** On a module's page, the section declares how the form is shown. */
 export function CommandForm({ command, section, initial = {} }: { command: Command; section?: Section; initial?: Values }) {
   const form = useRef<HTMLFormElement>(null);
+  const runButton = useRef<HTMLButtonElement>(null);
   const [values, setValues] = useState<Values>({});
   const [view, setView] = useState<View>('Text');
   const [isAsking, setAsking] = useState(false);
@@ -142,8 +132,6 @@ export function CommandForm({ command, section, initial = {} }: { command: Comma
   const { read_only: isReadOnly } = useContext(SessionContext);
   const onlyReads = !/[wx]/.test(command.perm);
   const obstacle = obstacleOf(command, values, isReadOnly);
-  const shown = withoutSecrets(command, values);
-  const line = lineOf(command, shown);
   const fields = fieldsOf(command, section);
   const isStructured = section?.output === 'structured';
   // Editing discards the result, and the result of a change must not be missed.
@@ -158,14 +146,16 @@ export function CommandForm({ command, section, initial = {} }: { command: Comma
   }, [JSON.stringify(fields)]);
 
   async function send(wanted: View) {
-    const running = { isRunning: true };
-    setOutcome(running);
+    const request = Symbol();
+    const update = (next: Outcome) => setOutcome((current) => (current.request === request ? { ...next, request } : current));
+    setOutcome({ request, isRunning: true });
     // Proxies log URLs, but a read-only key cannot send a POST request.
     const fitsInUrl = onlyReads && !command.arguments.some(isSecret) && (isReadOnly || !values.inbuf);
     const format = isStructured ? 'table-json' : wanted === 'Text' ? 'plain' : 'json';
-    const result = await run(command.prefix, { ...values, format }, fitsInUrl)
-      .then((reply) => ({ reply }), (error) => ({ failure: sentence(error), reply: outputOf(error) }));
-    setOutcome((current) => (current === running ? { ...result, time: Date.now() } : current));
+    const pending = run(command.prefix, { ...values, format }, fitsInUrl);
+    update(await watchReply(pending, !onlyReads, (overdue) => update({ overdue })).then(
+      (reply) => ({ reply, time: Date.now() }),
+      (error) => ({ failure: messageOfFailure(error, !onlyReads), reply: outputOf(error), time: Date.now() })));
     if (!onlyReads) {
       events.dispatchEvent(new Event('changed'));
     }
@@ -178,6 +168,9 @@ export function CommandForm({ command, section, initial = {} }: { command: Comma
   }
   function submit(event: Event) {
     event.preventDefault();
+    if (!onlyReads) {
+      runButton.current!.focus(); // The fields are about to be locked, and a locked field would lose the focus.
+    }
     return outcome.isRunning || (onlyReads ? send(view) : setAsking(true));
   }
   return (
@@ -194,21 +187,22 @@ export function CommandForm({ command, section, initial = {} }: { command: Comma
         {!onlyReads && !section && (
           <details inert={isLocked}><summary>Input data (ceph -i)</summary><textarea name="inbuf" aria-label="Input" rows={5} /></details>
         )}
-        <ShellLine line={line} />
+        <CommandLine command={command} values={values} />
+        {outcome.overdue && <MessageView message={outcome.overdue} />}
         <div class="bar">
-          <button class="main" disabled={obstacle !== ''}>{outcome.isRunning ? 'Running…' : 'Run'}</button>
+          <button ref={runButton} class="main" disabled={obstacle !== ''}>{outcome.isRunning ? 'Running…' : 'Run'}</button>
           <span class="faint grow">{obstacle || (section?.input_label && onlyReads && 'This changes nothing in the cluster.')}</span>
           {!section && VIEWS.map((name) => (
             <button type="button" aria-pressed={name === view} onClick={() => show(name)}>{name}</button>
           ))}
         </div>
       </form>
-      <Problem text={outcome.failure} />
+      {outcome.failure && <Failure message={outcome.failure} />}
       {outcome.reply && (isStructured
         ? <StructuredResult reply={outcome.reply} time={outcome.time!} section={section} />
         : <ReplyView reply={outcome.reply} view={view} />)}
       {isAsking && (
-        <Confirm change={{ ...command, values: shown, line }} onAnswer={(isMeant) => (setAsking(false), isMeant && send(view))} />
+        <Confirm change={{ ...command, values }} onAnswer={(isMeant) => (setAsking(false), isMeant && send(view))} />
       )}
     </div>
   );

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Command } from '../commandModel';
+import { search } from '../commandSearch';
 import { useLive } from '../hooks';
 import { LongList } from '../parts/LongList';
 import { Problem } from '../parts/Notes';
@@ -14,14 +15,6 @@ function byUsefulness(commands: Command[]): Command[] {
   const common = COMMON.flatMap((wanted) => commands.filter(({ prefix }) => prefix === wanted));
   const others = commands.filter(({ prefix }) => !COMMON.includes(prefix));
   return [...common, ...others.filter((one) => !one.shell_only), ...others.filter((one) => one.shell_only)];
-}
-
-/** Those that begin so, then those that have all words, then those whose help has them. */
-function search(commands: Command[], text: string): Command[] {
-  const words = text.toLowerCase().replace(/^\s*ceph\s/, '').trim().split(/\s+/);
-  const hasAll = (where: string) => words.every((word) => where.toLowerCase().includes(word));
-  const rank = ({ prefix }: Command) => (prefix.startsWith(words.join(' ')) ? 0 : hasAll(prefix) ? 1 : 2);
-  return commands.filter(({ prefix, help }) => hasAll(`${prefix} ${help}`)).sort((one, other) => rank(one) - rank(other));
 }
 
 export function Commands({ chosen }: { chosen?: string }) {

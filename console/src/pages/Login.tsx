@@ -1,9 +1,11 @@
-import { useState } from 'preact/hooks';
-import { get, sentence, setKey, type Session } from '../api';
+import { useEffect, useState } from 'preact/hooks';
+import { get, readKeyAdvice, sentence, setKey, type Session } from '../api';
 import { Problem } from '../parts/Notes';
 
 export function Login({ notice, onEnter }: { notice: string; onEnter: (session: Session) => void }) {
   const [problem, setProblem] = useState(notice);
+  const [advice, setAdvice] = useState<string>();
+  useEffect(() => void readKeyAdvice().then(setAdvice, () => undefined), []);
   function submit(event: SubmitEvent) {
     event.preventDefault();
     const key = String(new FormData(event.target as HTMLFormElement).get('key')).replace(/\s/g, '');
@@ -22,7 +24,7 @@ export function Login({ notice, onEnter }: { notice: string; onEnter: (session: 
         <Problem text={problem} />
         <button class="main">Log in</button>
         <p class="faint">
-          <code>mgrp dev</code> prints a key at startup. To create one, run <code>ceph auth_key_create NAME</code>.
+          <code>mgrp dev</code> prints a key at startup.{advice && <> To create one, run <code>{advice}</code>.</>}
         </p>
       </form>
     </main>

@@ -1,11 +1,12 @@
 import { useContext } from 'preact/hooks';
 import type { History } from '../api';
 import { SessionContext, useLive } from '../hooks';
-import { useChange } from '../parts/Confirm';
+import { useChange } from '../parts/Change';
 import { Problem } from '../parts/Notes';
 import { Spark } from '../parts/Plot';
 import { TimeRange, useHistory } from '../parts/TimeRange';
 import { ModuleActions } from './ModuleActions';
+import { changesOf } from './moduleChanges';
 import { ModuleInterfaces, type Interfaces } from './ModuleInterfaces';
 import { ModuleJobs } from './ModuleJobs';
 import { ModuleLog } from './ModuleLog';
@@ -26,21 +27,13 @@ export function Module({ name }: { name: string }) {
     return <Problem text={problem || (modules && `Module ${name} was not found.`)} />;
   }
 
-  const previous = info?.package?.previous_version;
-  const rollback = previous ? { [`Roll back to ${previous}`]: 'module rollback' } : {};
-  // The page may be out of date, and must not undo a version that it does not show.
-  const argumentsOf = (prefix: string): Record<string, string> =>
-    (prefix === 'module rollback' && info?.package ? { module: name, from: info.package.version } : { module: name });
-  const actions = module.state === 'disabled'
-    ? { Enable: 'mgr module enable' }
-    : { Reload: 'module reload', ...rollback, Disable: 'mgr module disable' };
   return (
     <div class="stack">
       <div class="bar">
         <h1>{name}</h1><State module={module} /><span class="faint grow">{module.language} {module.version}</span>
         <TimeRange />
-        {Object.entries(actions).map(([title, prefix]) => (
-          <button disabled={isReadOnly} onClick={() => ask(prefix, argumentsOf(prefix))}>{title}</button>
+        {Object.entries(changesOf(ask, module, info?.package)).map(([title, start]) => (
+          <button disabled={isReadOnly} onClick={start}>{title}</button>
         ))}
       </div>
       {info?.description && <p>{info.description}</p>}

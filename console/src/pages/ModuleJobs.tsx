@@ -1,7 +1,7 @@
 import { useContext } from 'preact/hooks';
 import { dateTime } from '../format';
 import { SessionContext, useLive } from '../hooks';
-import { useChange, type Ask } from '../parts/Confirm';
+import { useChange, type Ask } from '../parts/Change';
 import { JobBadge, JobMeter, moodOf, progressOf, type Job } from '../parts/JobState';
 import { Problem } from '../parts/Notes';
 

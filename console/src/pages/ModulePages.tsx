@@ -1,7 +1,8 @@
-import { useEffect } from 'preact/hooks';
+import { useContext, useEffect } from 'preact/hooks';
 import { events, type Values } from '../api';
 import type { Command } from '../commandModel';
 import { useLive } from '../hooks';
+import { HostContext } from '../moduleHost';
 import { inputsOf, linkToPage, pageId, setInputs, type Page, type PagesByModule, type Section } from '../pageModel';
 import { Problem } from '../parts/Notes';
 import { SuggestionsContext, useSuggestions } from '../suggestions';
@@ -33,10 +34,11 @@ function Inputs({ page, commands, inputs }: Props) {
 
 function Sections(props: Props) {
   const { module, page, commands, inputs } = props;
+  const host = useContext(HostContext);
   const commandOf = (section: Section) => commands.find(({ prefix }) => prefix === section.command);
   const calls = page.sections.map((section) => {
     const command = commandOf(section);
-    return command && section.view !== 'form' ? callOf(command, { ...inputs, ...section.args }) : undefined;
+    return command && section.view !== 'form' ? callOf(host, command, { ...inputs, ...section.args }) : undefined;
   });
   const outputs = useOutputs(calls.flatMap((call) => (call?.missing.length === 0 ? call : [])), page.refresh_s);
 

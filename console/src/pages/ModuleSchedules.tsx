@@ -1,7 +1,7 @@
 import { useContext } from 'preact/hooks';
 import { dateTime, duration } from '../format';
 import { SessionContext, useLive } from '../hooks';
-import type { Ask } from '../parts/Confirm';
+import type { Ask } from '../parts/Change';
 
 interface Schedule {
   name: string; desc: string; schedule: string; state: string;

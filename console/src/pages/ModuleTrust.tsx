@@ -7,7 +7,9 @@ export interface ModuleInfo {
   description?: string;
   /** A sentence for a module without a manifest. */
   capabilities?: Capabilities | string;
-  package?: { version: string; signed: boolean | null; signer: string | null; previous_version: string | null } | null;
+  package?: {
+    version: string; signed: boolean | null; signer: string | null; previous_version: string | null; rollback_needs?: string[] | null;
+  } | null;
   sandbox?: { confined: boolean; summary: string; grants: string[]; not_enforced: string[] };
 }
 

@@ -1,16 +1,17 @@
 import { useContext, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { events, outputOf, run, sentence, type Reply, type Values } from '../api';
 import { DownContext } from '../clusterState';
+import { commandLine } from '../commandLine';
 import type { Command } from '../commandModel';
 import { dateTime } from '../format';
 import { SessionContext, useRepeat } from '../hooks';
+import { HostContext, type ModuleHost } from '../moduleHost';
 import { isTable } from '../outputModel';
 import { setInputs, type RowAction, type Section, type TableView } from '../pageModel';
-import { useChange, type Ask } from '../parts/Confirm';
+import { useChange, type Ask } from '../parts/Change';
 import { isFindings } from '../parts/Findings';
 import { Problem } from '../parts/Notes';
 import { StructuredOutput } from '../parts/StructuredOutput';
-import { lineOf } from './CommandForm';
 import { linkTo } from './Commands';
 
 const RETRY_SECONDS = 5;
@@ -18,7 +19,7 @@ const RETRY_SECONDS = 5;
 interface Call {
   prefix: string;
   values: Values;
-  /** The command line, which identifies the call. */
+  /** The command line, or else the prefix and the values. It identifies the call. */
   line: string;
   /** The required arguments that have no value. */
   missing: string[];
@@ -32,11 +33,12 @@ function outputFrom(reply: Reply | undefined, failure = ''): Output {
 }
 
 /** A call with those of the values that the command declares. */
-export function callOf(command: Command, available: Values): Call {
+export function callOf(host: ModuleHost, command: Command, available: Values): Call {
   const has = ({ name }: { name: string }) => Object.hasOwn(available, name);
   const values = Object.fromEntries(command.arguments.filter(has).map(({ name }) => [name, available[name]]));
   const missing = command.arguments.filter((argument) => argument.required && !has(argument)).map(({ name }) => name);
-  return { prefix: command.prefix, values, line: lineOf(command, values), missing };
+  const line = commandLine(host, command, values) ?? `${command.prefix} ${JSON.stringify(values)}`;
+  return { prefix: command.prefix, values, line, missing };
 }
 
 /**
@@ -75,6 +77,7 @@ interface RowButtonsProps { actions: RowAction[]; cells: Values; commands: Comma
 /** An action has no button in a row that lacks the cells that it needs. */
 function RowButtons({ actions, cells, commands, inputs, onRun }: RowButtonsProps) {
   const { read_only: isReadOnly } = useContext(SessionContext);
+  const host = useContext(HostContext);
   function button({ title, command: prefix, input }: RowAction) {
     if (input) {
       const isOffered = Object.hasOwn(cells, input) && String(inputs[input]) !== cells[input];
@@ -84,8 +87,8 @@ function RowButtons({ actions, cells, commands, inputs, onRun }: RowButtonsProps
     if (!command) {
       return null;
     }
-    const { values, line, missing } = callOf(command, cells);
-    const ask = () => onRun(prefix, values, { line, help: command.help });
+    const { values, line, missing } = callOf(host, command, cells);
+    const ask = () => onRun(prefix, values, { arguments: command.arguments, help: command.help });
     return missing.length === 0 && <button disabled={isReadOnly && command.needs_full_key} title={line} onClick={ask}>{title}</button>;
   }
   return <span class="buttons">{actions.map(button)}</span>;

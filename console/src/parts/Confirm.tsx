@@ -1,22 +1,39 @@
-import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { events, run, sentence, type Values } from '../api';
+import type { Values } from '../api';
 import { useReview } from '../assessment';
-import { consequenceOf } from '../consequences';
-import { shellLine } from '../format';
+import { withoutSecrets, type Signature } from '../commandModel';
+import { useSectionNote } from '../configSections';
+import { consequenceOf, type Consequence } from '../consequences';
 import { NoteView, WrappedTable } from './Findings';
-import { Problem, ShellLine } from './Notes';
+import { CommandLine, useHints } from './Notes';
 
-interface Change { prefix: string; values: Values; line: string; help?: string }
+export interface Change extends Signature {
+  values: Values;
+  help?: string;
+  /** For a page that knows more about the effect than the values show. */
+  consequence?: Consequence;
+  /** Why the console cannot run it. The dialog then only shows the line for a shell. */
+  obstacle?: string;
+  /** Whether the option that it changes may be a secret, if that is known. */
+  isSensitive?: boolean;
+}
+
+interface Props { change: Change; onAnswer: (isMeant: boolean) => void }
 
 /** Asks before a change, and shows its assessment. The focus is on Cancel: Enter, pressed twice, changes nothing. */
-export function Confirm({ change, onAnswer }: { change: Change; onAnswer: (isMeant: boolean) => void }) {
+export function Confirm({ change, onAnswer }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
-  const { text, destroys } = consequenceOf(change.prefix, change.values, change.help);
-  const { note, comparison, override } = useReview(change.line, change.values, destroys);
+  const { prefix, obstacle } = change;
+  const values = withoutSecrets(change, change.values);
+  const { text, removes, destroys } = change.consequence ?? consequenceOf(prefix, values, change.help);
+  const effect = useHints(`${text} ${useSectionNote(prefix, values, change.isSensitive)}`.trim());
+  const { note, comparison, override, isRefused } = useReview(change, values, removes);
   const [agreedKey, setAgreedKey] = useState<string>();
   const isBlocked = override !== undefined && override.key !== agreedKey;
   const isHarmful = destroys || note.severity === 'unsafe';
+  const question = destroys ? 'This cannot be undone' : 'Change the cluster?';
+  // Next to a command that cancels something, 'Cancel' would have two meanings.
+  const dismissal = /\bcancel\b/.test(prefix) ? 'Go back' : 'Cancel';
   useLayoutEffect(() => dialog.current!.showModal(), []);
   // A dialog tells of its closing with the next frame, when the page may be another: a yes does not wait for that.
   function agree() {
@@ -25,52 +42,26 @@ export function Confirm({ change, onAnswer }: { change: Change; onAnswer: (isMea
   }
   return (
     <dialog ref={dialog} onClose={({ currentTarget }) => currentTarget.returnValue === 'yes' || onAnswer(false)} aria-labelledby="question">
-      <h2 id="question">{destroys ? 'This cannot be undone' : 'Change the cluster?'}</h2>
-      {text && <p>{text}</p>}
-      <ShellLine line={change.line} />
-      <section class="stack assessment" aria-label="Assessment" aria-live="polite" tabIndex={0}>
-        <NoteView note={note} />
-        {comparison && <WrappedTable label="Before and after" table={comparison} />}
-      </section>
-      {override && (
+      <h2 id="question">{obstacle ? 'Run this in a shell' : question}</h2>
+      {effect && <p class="sentence">{effect}</p>}
+      <CommandLine command={change} values={change.values} />
+      {obstacle ? <p class="note warn">{obstacle}</p> : (
+        <section class="stack assessment" aria-label="Assessment" aria-live="polite" tabIndex={0}>
+          <NoteView note={note} />
+          {comparison && <WrappedTable label="Before and after" table={comparison} />}
+        </section>
+      )}
+      {override && !obstacle && (
         <label class="tick" key={override.key}>
           <input type="checkbox" checked={!isBlocked} onChange={() => setAgreedKey(isBlocked ? override.key : undefined)} />{override.text}
         </label>
       )}
       <div class="bar end">
-        <button autofocus onClick={() => dialog.current!.close()}>Cancel</button>
-        <button class={isHarmful ? 'main bad' : 'main'} disabled={isBlocked} onClick={agree}>Run {change.prefix}</button>
+        <button autofocus onClick={() => dialog.current!.close()}>{obstacle ? 'Close' : dismissal}</button>
+        {!obstacle && (
+          <button class={isHarmful ? 'main bad' : 'main'} disabled={isBlocked || isRefused} onClick={agree}>Run {prefix}</button>
+        )}
       </div>
     </dialog>
   );
-}
-
-/** Without a line, the values are shown by position. */
-export type Ask = (prefix: string, values: Values, shown?: Pick<Change, 'line' | 'help'>) => void;
-
-/** Returns a function that runs a command once it is confirmed, and the elements that show the question and the result. */
-export function useChange(): [Ask, ComponentChildren] {
-  const [change, setChange] = useState<Change>();
-  const [outcome, setOutcome] = useState<{ said?: string; failure?: string }>();
-  const ask: Ask = (prefix, values, shown) => {
-    setChange({ prefix, values, line: shellLine(['ceph', ...prefix.split(' '), ...Object.values(values).map(String)]), ...shown });
-  };
-  async function carryOut(isMeant: boolean) {
-    setChange(undefined);
-    if (isMeant && change) {
-      setOutcome({ said: `${change.prefix}…` });
-      setOutcome(await run(change.prefix, change.values).then(
-        ({ stdout, stderr }) => ({ said: `${stdout.trim()}\n${stderr}`.trim() || `Done: ${change.line}` }),
-        (error) => ({ failure: sentence(error) })));
-      events.dispatchEvent(new Event('changed'));
-    }
-  }
-  return [ask, (
-    <>
-      {outcome && (
-        <div class="toast"><Problem text={outcome.failure} />{outcome.said && <p class="note good" role="status">{outcome.said}</p>}</div>
-      )}
-      {change && <Confirm change={change} onAnswer={carryOut} />}
-    </>
-  )];
 }

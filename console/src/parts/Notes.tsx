@@ -1,9 +1,19 @@
 import { useContext, useState } from 'preact/hooks';
+import type { Values } from '../api';
+import { commandLine } from '../commandLine';
+import type { Signature } from '../commandModel';
 import { RatiosContext } from '../limits';
-import { HostContext, lineFor } from '../moduleHost';
+import { HostContext, lineFor, withHints } from '../moduleHost';
+import type { Message } from '../outcome';
+
+export const useHints = (text: string): string => withHints(useContext(HostContext), text);
+
+export function MessageView({ message: { text, mood } }: { message: Message }) {
+  return <p class={`note ${mood}`} role={mood === 'bad' ? 'alert' : 'status'}>{useHints(text)}</p>;
+}
 
 export function Problem({ text }: { text?: string }) {
-  return text ? <p class="note bad" role="alert">{text}</p> : null;
+  return text ? <MessageView message={{ text, mood: 'bad' }} /> : null;
 }
 
 /** A usage that is less than this below the nearfull ratio is shown as a warning. */
@@ -21,7 +31,12 @@ export function Meter({ share }: { share: number }) {
   return <div class={`meter ${nearfull ? moodOfUsage(share, nearfull) : ''}`}><i style={{ width: `${100 * (share || 0)}%` }} /></div>;
 }
 
-/** One command that was composed for Ceph's CLI, such as from a form. */
+export function CommandLine({ command, values }: { command: Signature; values: Values }) {
+  const line = commandLine(useContext(HostContext), command, values);
+  return line ? <AddressedLine line={line} /> : <p class="note">No command line can express this, because of limits of Ceph's CLI.</p>;
+}
+
+/** One finished line for Ceph's CLI, such as the advice for a health check. */
 export function ShellLine({ line }: { line: string }) {
   return <AddressedLine line={lineFor(useContext(HostContext), line)} />;
 }
