@@ -82,7 +82,8 @@ function reviewOf(assessment: Assessment, removes: boolean): Review {
   const { verdict, complete, conditions, reasons, shards_moved: shards, bytes_moved: size } = assessment;
   const refusal = reasons.find(({ code }) => code === 'refused');
   if (refusal) {
-    return { note: { title: 'Ceph would refuse this', severity: 'warning', lines: [plain(explainRefusal(refusal.text))] }, isRefused: true };
+    const lines = [plain(explainRefusal(refusal.text))];
+    return { note: { title: 'Ceph would refuse this', severity: 'warning', lines }, isRefused: true };
   }
   const remedies = new Set(reasons.flatMap(({ remedy }) => remedy ?? []));
   const movement = shards > 0 && complete && size !== null ? [`Data to move: ${bytes(size)}.`] : [];

@@ -13,8 +13,8 @@ const CONFIG_OPTIONS = `admin auth bdev bluefs bluestore breakpad ceph cephadm c
   compressor container crash crimson crush daemonize dbstore debug default defer device-failure enable-experimental erasure-code-dir err
   event exporter fake fatal filer filestore fio foreground fsid fuse gss heartbeat host immutable inject jaeger journal journaler key
   keyfile keyring kstore leveldb libcephsqlite librados lockdep log max-rotating mds mempool memstore mgr mon monmap motr ms no nvmeof
-  objecter objectstore openssl osd osdc paxos perf pid plugin public qat rados rbd restapi rgw rocksdb rotating run-dir seastore service setuser
-  show target-max thp threadpool throttler tmp uadk`.split(/\s+/);
+  objecter objectstore openssl osd osdc paxos perf pid plugin public qat rados rbd restapi rgw rocksdb rotating run-dir seastore service
+  setuser show target-max thp threadpool throttler tmp uadk`.split(/\s+/);
 
 const optionOf = ({ name }: Argument) => `--${name.replaceAll('_', '-')}`;
 

@@ -14,8 +14,8 @@ import { launch, MGRP, open, startDev } from './kit.mjs';
 
 const CASES_PER_COMMAND = 8;
 const TEXTS = [
-  'a', 'rbd.1', 'two  spaces', "it's", '"$HOME" `id` \\ * ; #', 'Zoë', 'a=b', 'a,b', '7', 'true', '-1', '-', '-x', '-f', '-h', '--', '--id',
-  '--force', '--name=x', '--debug-ms=1', 'injectargs',
+  'a', 'rbd.1', 'two  spaces', "it's", '"$HOME" `id` \\ * ; #', 'Zoë', 'a=b', 'a,b', '7', 'true', '-1', '-', '-x', '-f', '-h', '--',
+  '--id', '--force', '--name=x', '--debug-ms=1', 'injectargs',
 ];
 const BY_TYPE = {
   CephOsdName: ['3', 'osd.3'], CephPgid: ['1.2f'], CephName: ['mon.a', 'osd.3'], CephIPAddr: ['192.0.2.1'], CephFilepath: ['/dev/null'],

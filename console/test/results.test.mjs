@@ -304,7 +304,8 @@ test('a rollback that needs a shell shows its line beforehand, and that line wor
   assert.match(await runLineOf(dialog()), /rolled back from 2\.0\.0 to 1\.0\.0/);
   await press(page, 'Close');
 
-  await dev.ceph('module', 'upgrade', 'lab', '-i', packLab('3.0.0', { capabilities: { store: ['*'], health: true } }), '--watch=0', '--grant');
+  const withHealth = packLab('3.0.0', { capabilities: { store: ['*'], health: true } });
+  await dev.ceph('module', 'upgrade', 'lab', '-i', withHealth, '--watch=0', '--grant');
   await dev.ceph('module', 'upgrade', 'lab', '-i', packLab('4.0.0'), '--watch=0');
   await press(page, 'Roll back to 3.0.0');
   await see(dialog(), 'ceph module rollback lab --grant --from=4.0.0');
