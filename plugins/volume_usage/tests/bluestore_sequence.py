@@ -71,7 +71,11 @@ class Sequence:
     def new_image(self, ioctx, kind, features, repeats=1):
         name = self.new_name(kind)
         size = self.dice.randint(4, 16) * OBJECT - self.dice.choice([0, 0, 128 * KIB])
-        rbd.RBD().create(ioctx, name, size * self.dice.choice([1, 3]), order=ORDER, old_format=False, features=features)
+        provisioned = size * self.dice.choice([1, 3])
+        if kind == "untouched":
+            # Its last object must be full too, unless the image ends in it.
+            size = min(provisioned, -(-size // OBJECT) * OBJECT)
+        rbd.RBD().create(ioctx, name, provisioned, order=ORDER, old_format=False, features=features)
         if kind != "thin":
             with rbd.Image(ioctx, name) as image:
                 image.write(b"".join(self.dice.randbytes(4 * KIB // repeats) * repeats for _ in range(size // (4 * KIB))), 0)

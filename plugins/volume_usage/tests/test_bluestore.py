@@ -47,11 +47,12 @@ class BlueStore16Tests(ClusterTests):
     def setUpClass(cls):
         super().setUpClass()
 
-        def reported():
-            pools = json.loads(cls.cluster.ceph("df -f json"))["pools"]
-            return {pool["name"]: pool["stats"]["bytes_used"] // cls.OSDS for pool in pools if pool["name"] in cls.allocated}
+        def reported(key):
+            pools = json.loads(cls.cluster.ceph("df detail -f json"))["pools"]
+            return {pool["name"]: pool["stats"][key] // cls.OSDS for pool in pools if pool["name"] in cls.allocated}
 
-        eventually(reported, lambda pools: all(abs(pools.get(name, 0) - size) < 16 * BLOCK for name, size in cls.allocated.items()))
+        eventually(lambda: (reported("data_bytes_used"), cls.allocated), lambda pair: pair[0] == pair[1], timeout=60)
+        cls.omap = reported("omap_bytes_used")
         eventually(cls.breakdown, lambda rows: all(rows[name]["stored"] and rows[name]["remainder"] is not None for name in cls.allocated))
         cls.cluster.sidecar("volume refresh")
         cls.rows = [row for row in cls.cluster.usage("--limit 0 --wait 300 --wait-for-listing") if row["kind"] == "rbd"]
@@ -109,7 +110,7 @@ class BlueStore16Tests(ClusterTests):
 
     def test_a_pool_shows_what_it_allocates_for_one_replica(self):
         for pool, allocated in self.allocated.items():
-            self.assertAlmostEqual(allocated, self.pools[pool]["allocated"], delta=16 * BLOCK)
+            self.assertAlmostEqual(allocated + self.omap[pool], self.pools[pool]["allocated"], delta=16 * BLOCK)
 
     def test_a_degraded_pool_has_no_remainder(self):
         self.cluster.ceph("osd set noout")
