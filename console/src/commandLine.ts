@@ -35,19 +35,12 @@ function fitsPosition({ argument, texts }: Given): boolean {
   return texts.length > 0 && argument.positional !== false && !isFlag(argument) && !isSplit && !texts.some(isOption);
 }
 
-/** The CLI passes over a choice that is left out, as in 'osd blocklist [range] add', unless the next word is one of its values. */
-function isPassedOver({ argument: { schema, positional }, texts }: Given, later: Given[]): boolean {
-  const next = later.find((one) => one.texts.length > 0);
-  return texts.length === 0 && positional !== false && next?.argument.required === true && schema.enum?.includes(next.texts[0]) === false;
-}
-
 /** In --name=value, the CLI cuts the value at a line break, and splits a list's value at commas. */
 const fitsOption = ({ argument, texts }: Given) => !texts.some((text) => (argument.schema.items ? /^$|[\n,]/ : /^$|\n/).test(text));
 
 /** How many arguments go by position. That ends where one is left out, and after a list, which takes all further words. */
 function countPositions(all: Given[]): number {
-  const end = all.findIndex((one, index) => (
-    !(fitsPosition(one) || isPassedOver(one, all.slice(index + 1))) || all[index - 1]?.argument.schema.items));
+  const end = all.findIndex((one, index) => !fitsPosition(one) || all[index - 1]?.argument.schema.items);
   const readsBetter = ({ argument }: Given) => argument.required || argument.schema.items || argument.schema.enum;
   return 1 + all.slice(0, end < 0 ? undefined : end)
     .findLastIndex((one) => readsBetter(one) || !fitsOption(one) || isTakenByCli(optionOf(one.argument)));
@@ -62,7 +55,9 @@ const quote = (word: string) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word
 /** Secrets are masked, and a required value that is missing appears as NAME. Returns nothing if no line can express the values. */
 export function commandLine(host: ModuleHost, command: Signature, values: Values): string | undefined {
   const shown = withoutSecrets(command, values);
-  const all = command.arguments.map((argument) => {
+  // The CLI passes over the optional word in 'osd blocklist [range] add', and does not find that command by named arguments.
+  const isPassedOver = ({ name }: Argument) => command.prefix === 'osd blocklist' && name === 'range' && !(name in values);
+  const all = command.arguments.filter((argument) => !isPassedOver(argument)).map((argument) => {
     const value = shown[argument.name] ?? (argument.required ? argument.name.toUpperCase() : []);
     return { argument, texts: [value].flat().map(String) };
   });

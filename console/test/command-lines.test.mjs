@@ -2,15 +2,17 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { isDeepStrictEqual, promisify } from 'node:util';
+import { request } from 'playwright-core';
 import { commandLine } from '../src/commandLine.ts';
 import { argumentsOf, withoutSecrets } from '../src/commandModel.ts';
 import { MANAGER } from '../src/moduleHost.ts';
-import { launch, MGRP, open, startDev } from './kit.mjs';
+import { MGRP, startDev } from './kit.mjs';
 
 const CASES_PER_COMMAND = 8;
 const TEXTS = [
@@ -21,7 +23,9 @@ const BY_TYPE = {
   CephOsdName: ['3', 'osd.3'], CephPgid: ['1.2f'], CephName: ['mon.a', 'osd.3'], CephIPAddr: ['192.0.2.1'], CephFilepath: ['/dev/null'],
   CephEntityAddr: ['192.0.2.1:6800/0'], CephUUID: ['7e2f1c0a-5b1d-4c3e-9a77-0d6c8f4b2e19'],
 };
-let dev, commands, host;
+const PARSER = join(import.meta.dirname, 'parse_lines.py');
+const folder = mkdtempSync(join(tmpdir(), 'mgrp-lines-'));
+let commands, host, descriptions, options;
 let state = Number(process.env.SEED ?? 1);
 
 /** A linear congruential generator, because Math.random() takes no seed. */
@@ -29,22 +33,26 @@ const random = () => (state = (Math.imul(state, 1664525) + 1013904223) >>> 0) / 
 const pick = (list) => list[Math.floor(random() * list.length)];
 
 async function output(program, words, input = '') {
-  const running = promisify(execFile)(program, words, { cwd: dev.cwd, maxBuffer: 2 ** 28 });
+  const running = promisify(execFile)(program, words, { cwd: folder, maxBuffer: 2 ** 28 });
   running.child.stdin.end(input);
   return (await running).stdout;
 }
 
-before(async () => {
-  dev = await startDev('--mgrs', '1');
+async function readCluster(dev) {
   for (const module of ['checkup', 'diagnose', 'preview', 'rebalance']) await dev.ceph('mgr', 'module', 'enable', module);
   await dev.ceph('module', 'install', '-i', await dev.packGreeter('1.0.0'));
-  const browser = await launch();
-  const { request } = await open(browser, dev.address);
-  const get = async (path) => (
-    await request.get(new URL(`../api/v2/${path}`, dev.address).href, { headers: { Authorization: `Bearer ${dev.key}` } })).json();
-  [commands, host] = await Promise.all([get('cluster/command'), get('module_host')]).finally(() => browser.close());
+  const client = await request.newContext({ ignoreHTTPSErrors: true, extraHTTPHeaders: { Authorization: `Bearer ${dev.key}` } });
+  const get = async (path) => (await client.get(new URL(`../api/v2/${path}`, dev.address).href)).json();
+  [commands, host] = await Promise.all([get('cluster/command'), get('module_host')]).finally(() => client.dispose());
+  options = JSON.parse(await dev.ceph('config', 'ls', '-f', 'json')).filter((name) => !name.includes('/'));
+  descriptions = await output('/usr/bin/python3', [PARSER, join(dev.cwd, '.mgrp/ceph.conf')]);
+}
+
+before(async () => {
+  const dev = await startDev('--mgrs', '1');
+  await readCluster(dev).finally(() => dev.stop());
 });
-after(() => dev?.stop());
+after(() => rmSync(folder, { recursive: true }));
 
 function valueOf(type, schema, texts) {
   const words = texts.filter((text) => !text.includes(' '));
@@ -69,15 +77,15 @@ async function splitInBash(lines) {
 }
 
 /** What 'mgrp ceph' sends for each line, to an admin socket that has the cluster's descriptions and runs nothing. */
-async function parseInMgrp(descriptions, lines) {
+async function parseInMgrp(lines) {
   const sent = lines.map(() => undefined);
   const marker = { sig: ['case', { name: 'number', type: 'CephInt' }], help: '', module: 'mon', perm: 'r' };
   const described = Object.entries(JSON.parse(descriptions));
   let current;
   // It asks again for each line, and reading all descriptions each time would take minutes.
   const isRival = ([, { sig }]) => current === undefined || sig[0] === lines[current].split(' ')[1];
-  const server = createServer((socket) => socket.on('data', (request) => {
-    const command = JSON.parse(request.toString().replace(/[\0\n]$/, ''));
+  const server = createServer((socket) => socket.on('data', (data) => {
+    const command = JSON.parse(data.toString().replace(/[\0\n]$/, ''));
     delete command.result_frame;
     const isListing = command.prefix === 'get_command_descriptions';
     if (command.prefix === 'case') current = command.number;
@@ -86,9 +94,9 @@ async function parseInMgrp(descriptions, lines) {
     const length = Buffer.alloc(4);
     length.writeUInt32BE(reply.length);
     socket.end(Buffer.concat([length, reply]));
-  })).listen(join(dev.cwd, 'lines.asok'));
+  })).listen(join(folder, 'lines.asok'));
   await once(server, 'listening');
-  writeFileSync(join(dev.cwd, 'FILE'), 'data');
+  writeFileSync(join(folder, 'FILE'), 'data');
   const input = lines.map((line, index) => `case ${index}\n${line.slice('ceph '.length)}\n`).join('');
   // A line that it refuses has no command, which the comparison reports.
   await output(MGRP, ['ceph', '--admin-daemon', server.address()], input).catch((error) => console.error(error.stderr.slice(0, 2000)));
@@ -107,11 +115,10 @@ test("every form's line is parsed into its values by Ceph's CLI and by mgrp ceph
 
   const cases = all.filter(({ line }) => line);
   const words = await splitInBash(cases.map(({ line }) => line));
-  writeFileSync(join(dev.cwd, 'cases.json'), JSON.stringify(cases.map((one, index) => ({ ...one, words: words[index] }))));
-  const { descriptions, results } = JSON.parse(
-    await output('/usr/bin/python3', [join(import.meta.dirname, 'parse_lines.py'), '.mgrp/ceph.conf', 'cases.json']));
+  const input = JSON.stringify({ descriptions, cases: cases.map((one, index) => ({ ...one, words: words[index] })) });
+  const results = JSON.parse(await output('/usr/bin/python3', [PARSER], input));
   const valid = cases.map((one, index) => ({ ...one, ...results[index] })).filter(({ expected }) => expected);
-  const sent = await parseInMgrp(descriptions, valid.map(({ line }) => line));
+  const sent = await parseInMgrp(valid.map(({ line }) => line));
 
   const wrong = valid.flatMap(({ line, expected, parsed, error }, index) => {
     const { input_file: file, ...rest } = expected;
@@ -126,8 +133,7 @@ test("every form's line is parsed into its values by Ceph's CLI and by mgrp ceph
   assert.deepEqual(forms.map(({ prefix }) => prefix).filter((prefix) => !valid.some((one) => one.prefix === prefix)), []);
 });
 
-test("a module's argument with the name of a configuration option comes after --", async () => {
-  const options = JSON.parse(await dev.ceph('config', 'ls', '-f', 'json')).filter((name) => !name.includes('/'));
+test("a module's argument with the name of a configuration option comes after --", () => {
   const isExposed = (name) => !commandLine(MANAGER, { prefix: 'a', arguments: argumentsOf({ [name]: true }) }, { [name]: true })
     .startsWith('ceph a -- ');
   assert.ok(options.length > 1000);

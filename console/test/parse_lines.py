@@ -1,6 +1,6 @@
 """Parses command lines with the code of Ceph's CLI, for command-lines.test.mjs. It sends none of them.
 
-Arguments: the cluster's ceph.conf, and a JSON file with the cases. It prints the cluster's command descriptions and the results.
+With a ceph.conf as its argument, it prints that cluster's command descriptions. Without, it reads those and the cases from stdin.
 """
 from __future__ import annotations
 
@@ -77,15 +77,19 @@ def judge(cli: ModuleType, client: Any, commands: Json, case: Json) -> Json:
     return {"expected": expected, "parsed": parsed, "error": messages.getvalue()[:200]}
 
 
-def main(conf: str, cases: str) -> None:
+def describe(conf: str) -> None:
     with rados.Rados(conffile=conf) as cluster:
-        descriptions = cluster.mon_command(json.dumps({"prefix": "get_command_descriptions"}), b"")[1].decode()
+        print(cluster.mon_command(json.dumps({"prefix": "get_command_descriptions"}), b"")[1].decode())
+
+
+def judge_all(descriptions: str, cases: list[Json]) -> None:
     commands = {key: {**one, "words": words_of(one["sig"])} for key, one in ceph_argparse.parse_json_funcsigs(descriptions, "cli").items()}
-    cli, client = load_cli(), rados.Rados(conffile=conf)
-    with open(cases, encoding="utf-8") as file:
-        results = [judge(cli, client, commands, case) for case in json.load(file)]
-    json.dump({"descriptions": descriptions, "results": results}, sys.stdout)
+    cli, client = load_cli(), rados.Rados()
+    json.dump([judge(cli, client, commands, case) for case in cases], sys.stdout)
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    if len(sys.argv) > 1:
+        describe(sys.argv[1])
+    else:
+        judge_all(**json.load(sys.stdin))
