@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
@@ -38,16 +37,16 @@ internal sealed class ChangePlanner(HostEnvironment env, ModuleDirectory modules
     }
 
     /// <summary>Reads the version from the monitors, because the local copy may be one change behind right after a failover.</summary>
-    public async Task<DataPlan> DecideAsync(Plugin code, DataOrder order, CancellationToken cancellationToken)
+    public async Task<DataPlan> DecideAsync(Plugin code, DataPolicy policy, CancellationToken cancellationToken)
     {
         var key = StoreVersionRecord.Records.Prefix + code.Name;
         var version = (await env.Backend.ReadStoreAsync(key, cancellationToken)).GetValueOrDefault(key);
         DataPlan Decide(int? revertedKeys) => DataPlan.Decide(
-            code, new StoredData(env.Backend.Store.With(key, version), code.Name), order, env.Options.MaxStoreCopyBytes, revertedKeys);
+            code, new StoredData(env.Backend.Store.With(key, version), code.Name), policy, env.Options.MaxStoreCopyBytes, revertedKeys);
 
         // Only an operator who restores the copy, or is advised to, needs the count.
         var plan = Decide(revertedKeys: null);
-        return plan is { Fitting: { } copy, IsUndo: false } && order is { IsForced: false, Source: not DataOrder.Kind.Return }
+        return plan is { RestorableCopy: { } copy, IsUndo: false } && policy is { IsForced: false, Source: not DataPolicy.Kind.Return }
             ? Decide(await CountRevertedAsync(code.Name, copy, cancellationToken))
             : plan;
     }
@@ -89,7 +88,7 @@ internal sealed class ChangePlanner(HostEnvironment env, ModuleDirectory modules
             merged[name] = value;
         }
 
-        var id = $"{env.Time.GetUtcNow().ToUnixTimeMilliseconds()}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+        var id = RecordId.Create(env.Time);
         return new PendingChange(PendingChange.CurrentFormat, id, null, merged.Count > 0 ? merged : null, data?.Restored)
         {
             SkipsCopy = data?.SkipsCopy == true,

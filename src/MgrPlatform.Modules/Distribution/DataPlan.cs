@@ -21,10 +21,10 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
     public string? Conflict => IsDowngrade ? $"{Name} has store_version {To}, but the stored data has version {From}" : Data.Record.Problem;
 
     /// <summary>The copy that <c>--restore-data</c> restores.</summary>
-    public StoreCopy? Fitting => IsDowngrade && Code.Problem is null ? Data.FindReadable(Code) : null;
+    public StoreCopy? RestorableCopy => IsDowngrade && Code.Problem is null ? Data.FindReadable(Code) : null;
 
     /// <summary>That copy is the one from before the last migration. Any other one is older.</summary>
-    public bool HasMigrationCopy => Fitting is { } copy && copy == Data.BeforeMigration;
+    public bool HasMigrationCopy => RestorableCopy is { } copy && copy == Data.BeforeMigration;
 
     /// <summary>The copy that replaces the data; null if the code starts on the present data.</summary>
     public StoreCopy? Restored { get; private init; }
@@ -34,7 +34,7 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
 
     public bool SkipsCopy { get; private init; }
 
-    /// <summary>How many keys differ between the present data and <see cref="Fitting"/>; null if that is not known.</summary>
+    /// <summary>How many keys differ between the present data and <see cref="RestorableCopy"/>; null if that is not known.</summary>
     public int? RevertedKeys { get; private init; }
 
     /// <summary>A clause about <see cref="RevertedKeys"/>, to follow the description of the copy.</summary>
@@ -44,25 +44,26 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
     public CommandException? Refusal { get; private init; }
 
     /// <summary>The record after a forced downgrade, or else null. Data below the lower version still needs that migration.</summary>
-    public StoreVersionRecord? Lowered => IsDowngrade && Restored is null && Refusal is null
+    public StoreVersionRecord? DowngradedVersion => IsDowngrade && Restored is null && Refusal is null
         ? new(StoreVersionRecord.CurrentFormat, To, Data.Record.Value!.MigratingFrom < To ? Data.Record.Value.MigratingFrom : null)
         : null;
 
     private string Name => Code.Version is "" ? Code.Folder : $"{Code.Name} {Code.Version}";
 
-    /// <summary>A pure function. Its result stays true only while no run can migrate or write; see <see cref="PackageChanges"/>.</summary>
-    public static DataPlan Decide(Plugin code, StoredData data, DataOrder order, long maxCopyBytes, int? revertedKeys = null)
+    /// <summary>Its result stays true only while no run can migrate or write; see <see cref="PackageCommitter"/>.</summary>
+    public static DataPlan Decide(Plugin code, StoredData data, DataPolicy policy, long maxCopyBytes, int? revertedKeys = null)
     {
         var plan = new DataPlan(code, data) { RevertedKeys = revertedKeys };
-        var isUndo = !order.Restores && !order.IsForced && plan.CanUndo(order.Source);
-        plan = plan with { Restored = order.Restores || isUndo ? plan.Fitting : null, IsUndo = isUndo, SkipsCopy = order.SkipsCopy };
-        if (plan.Restored is null && plan.FindRefusal(order) is { } refusal)
+        var isUndo = !policy.Restores && !policy.IsForced && plan.CanUndo(policy.Source);
+        var restored = policy.Restores || isUndo ? plan.RestorableCopy : null;
+        plan = plan with { Restored = restored, IsUndo = isUndo, SkipsCopy = policy.SkipsCopy };
+        if (plan.Restored is null && plan.FindRefusal(policy) is { } refusal)
         {
             return plan with { Refusal = refusal };
         }
 
-        var makesCopy = plan.Restored is not null || (order.Source == DataOrder.Kind.Command && data.IsCopyDue(code));
-        if (!makesCopy || order.SkipsCopy || data.FindSizeProblem(maxCopyBytes) is not { } problem)
+        var makesCopy = plan.Restored is not null || (policy.Source == DataPolicy.Kind.Command && data.IsCopyDue(code));
+        if (!makesCopy || policy.SkipsCopy || data.FindSizeProblem(maxCopyBytes) is not { } problem)
         {
             return plan;
         }
@@ -73,21 +74,21 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
     }
 
     /// <summary>What happens to the data, if the operator may not expect it; otherwise an empty string.</summary>
-    public string Describe(DataOrder order) => Restored switch
+    public string Describe(DataPolicy policy) => Restored switch
     {
         { } copy => $"note: the stored data is replaced with its copy ({copy.Describe()}){Reversion}"
             + (HasMigrationCopy ? "" : "\nwarning: that copy may be older than the last migration")
-            + (SkipsCopy && !order.SkipsCopy ? "\nwarning: the partly migrated data is too large to be kept as a copy" : ""),
+            + (SkipsCopy && !policy.SkipsCopy ? "\nwarning: the partly migrated data is too large to be kept as a copy" : ""),
         _ when IsDowngrade => $"warning: the stored data of version {From} was not converted, and now counts as version {To}",
-        _ when order.Restores => NothingRestored,
+        _ when policy.Restores => NothingRestored,
         _ => "",
     };
 
-    private bool CanUndo(DataOrder.Kind source) =>
-        source != DataOrder.Kind.Return && HasMigrationCopy && Data.Record.Value!.AcceptsUndo
-        && (Data.IsMigrationUnfinished || (source == DataOrder.Kind.Watch && Data.Record.Value.Digest == Data.ComputeDigest()));
+    private bool CanUndo(DataPolicy.Kind source) =>
+        source != DataPolicy.Kind.Return && HasMigrationCopy && Data.Record.Value!.AcceptsUndo
+        && (Data.IsMigrationUnfinished || (source == DataPolicy.Kind.Watch && Data.Record.Value.Digest == Data.ComputeDigest()));
 
-    private CommandException? FindRefusal(DataOrder order)
+    private CommandException? FindRefusal(DataPolicy policy)
     {
         // This is refused even with --force, because a guess could skip a migration.
         if (Data.Record.Problem is { } problem)
@@ -96,16 +97,16 @@ internal sealed record DataPlan(Plugin Code, StoredData Data)
                 Errno.Invalid, $"the version of the stored data is unknown, so nothing was changed: {problem}; see 'ceph health detail'");
         }
 
-        if (!IsDowngrade || order.IsForced)
+        if (!IsDowngrade || policy.IsForced)
         {
             return null;
         }
 
-        var lack = order.Restores ? $"no copy of the data has version {To} or lower, and " : "";
+        var lack = policy.Restores ? $"no copy of the data has version {To} or lower, and " : "";
         var age = HasMigrationCopy ? "" : ", which may be older than the last migration";
-        var remedy = Fitting is null || order.Source == DataOrder.Kind.Return
+        var remedy = RestorableCopy is null || policy.Source == DataPolicy.Kind.Return
             ? "to start that code although it may misread the data, repeat the command with --force"
-            : $"repeat the command with --restore-data to restore its copy ({Fitting.Describe()}{age}){Reversion}, "
+            : $"repeat the command with --restore-data to restore its copy ({RestorableCopy.Describe()}{age}){Reversion}, "
                 + "or with --force to start that code although it may misread the data";
         return new CommandException(Errno.PermissionDenied, $"{lack}{Conflict}, so nothing was changed; {remedy}");
     }

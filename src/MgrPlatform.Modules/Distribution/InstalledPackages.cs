@@ -64,10 +64,10 @@ internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache,
 
         JsonArray flags = needsGrant ? [(JsonNode)"grant"] : [];
         var data = new StoredData(env.Backend.Store, module);
-        var plan = DataPlan.Decide(code, data, new DataOrder(DataOrder.Kind.Command), env.Options.MaxStoreCopyBytes);
+        var plan = DataPlan.Decide(code, data, new DataPolicy(DataPolicy.Kind.Command), env.Options.MaxStoreCopyBytes);
         if (plan is { IsDowngrade: true, Refusal: not null })
         {
-            flags.Add((JsonNode)(plan.Fitting is null ? "force" : "restore_data"));
+            flags.Add((JsonNode)(plan.RestorableCopy is null ? "force" : "restore_data"));
         }
 
         return flags;

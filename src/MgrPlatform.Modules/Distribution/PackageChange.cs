@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Distribution;
 /// <param name="Code">What runs once <paramref name="Wanted"/> is committed.</param>
 /// <param name="Wanted">Null removes the package.</param>
 /// <param name="Options">A null value removes the option.</param>
-internal sealed record PackageChange(Plugin Code, Installation? Wanted, DataOrder Order, Dictionary<string, string?>? Options = null)
+internal sealed record PackageChange(Plugin Code, Installation? Wanted, DataPolicy Policy, Dictionary<string, string?>? Options = null)
 {
     /// <summary>A return to a copy is not watched: undoing it would migrate that copy, and not restore the newer data.</summary>
     public Installation? RecordFor(DataPlan data) =>

@@ -106,8 +106,8 @@ internal sealed class PackageCommands(
 
     private static bool Flag(CommandRequest request, string name) => request.Command[name]?.GetValue<bool>() == true;
 
-    private static DataOrder ReadDataOrder(CommandRequest request) =>
-        new(DataOrder.Kind.Command, AdminFlag(request, "force"), AdminFlag(request, "restore_data"), AdminFlag(request, "no_data_copy"));
+    private static DataPolicy ReadDataPolicy(CommandRequest request) =>
+        new(DataPolicy.Kind.Command, AdminFlag(request, "force"), AdminFlag(request, "restore_data"), AdminFlag(request, "no_data_copy"));
 
     private static CommandResult ListTrust(CommandRequest request, PackageRecords records)
     {
@@ -152,9 +152,9 @@ internal sealed class PackageCommands(
         var outcome = request.Prefix switch
         {
             "module install" or "module upgrade" =>
-                await installer.InstallAsync(await OrderAsync(request, client.Token), client, cancellationToken),
+                await installer.InstallAsync(await ReadInstallRequestAsync(request, client.Token), client, cancellationToken),
             "module rollback" => await rollback.RollBackAsync(
-                Text(request, "module")!, Text(request, "from"), AdminFlag(request, "grant"), ReadDataOrder(request), KeyOf(request),
+                Text(request, "module")!, Text(request, "from"), AdminFlag(request, "grant"), ReadDataPolicy(request), KeyOf(request),
                 client, cancellationToken),
             "module import" => await transfer.ImportAsync(
                 Text(request, "module")!, request.Input, request.Id, Flag(request, "no_data_copy"), client, cancellationToken),
@@ -190,8 +190,8 @@ internal sealed class PackageCommands(
     private async Task<CommandResult> PreviewAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         using var held = mirror.Hold();
-        var order = await OrderAsync(request, cancellationToken);
-        var preview = await installer.PreviewAsync(order, cancellationToken);
+        var install = await ReadInstallRequestAsync(request, cancellationToken);
+        var preview = await installer.PreviewAsync(install, cancellationToken);
         if (preview.Review.Refusal is { } refusal)
         {
             // Ceph's CLI does not print the output of a command that fails.
@@ -200,7 +200,7 @@ internal sealed class PackageCommands(
 
         return CommandOutput.WantsJson(request)
             ? CommandOutput.Json(preview.ToJson(), request.Format)
-            : CommandResult.Success(preview.ToText(order.Grants));
+            : CommandResult.Success(preview.ToText(install.Grants));
     }
 
     private async Task<string> SetIndexAsync(Uri place, ClientWatch client, CancellationToken cancellationToken)
@@ -268,11 +268,11 @@ internal sealed class PackageCommands(
             && OperatorSandbox.Of(module, env.Backend.Options).ApplyTo(manifest.Sandbox) is null;
     }
 
-    private async Task<PackageOrder> OrderAsync(CommandRequest request, CancellationToken cancellationToken)
+    private async Task<InstallRequest> ReadInstallRequestAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         var named = Text(request, "module")?.Split('@', 2);
         var isUpgrade = request.Prefix == "module upgrade";
-        var order = new PackageOrder(
+        var install = new InstallRequest(
             named?[0],
             request.Input,
             Text(request, "url") is { } url ? PackageLocation.Parse(url) : null,
@@ -280,16 +280,16 @@ internal sealed class PackageCommands(
             isUpgrade,
             Enables: !isUpgrade && !Flag(request, "no_enable"))
         {
-            Request = KeyOf(request),
+            CommandId = KeyOf(request),
             Version = named?.ElementAtOrDefault(1),
             Grants = AdminFlag(request, "grant"),
-            Data = ReadDataOrder(request),
+            Data = ReadDataPolicy(request),
             Options = PackageOptionList.Read(request),
             AllowsOverridden = Flag(request, "allow_overridden"),
             Observes = Flag(request, "observe"),
             WatchSeconds = (int?)request.Command["watch_seconds"]?.GetValue<long>() ?? options.UpgradeWatchSeconds,
         };
-        switch (order)
+        switch (install)
         {
             case { Input.Length: > PackageContents.MaxStoredBytes }:
                 throw new CommandException(
@@ -297,9 +297,9 @@ internal sealed class PackageCommands(
                     $"the monitors store packages of up to {PackageContents.MaxStoredBytes >> 20} MiB; "
                         + "put this one where every manager can download it, and pass --url and --sha256");
             case { Input.IsEmpty: false, Url: null } or { Input.IsEmpty: true, Url: not null, Sha256: not null }:
-                return order;
+                return install;
             case { Module: { } module, Url: null } when PackageContents.IsName(module):
-                return await LookUpAsync(order, cancellationToken);
+                return await LookUpAsync(install, cancellationToken);
             case { Module: { Length: > 0 } invalid, Url: null }:
                 throw new CommandException(
                     Errno.Invalid,
@@ -311,20 +311,20 @@ internal sealed class PackageCommands(
         }
     }
 
-    private async Task<PackageOrder> LookUpAsync(PackageOrder order, CancellationToken cancellationToken)
+    private async Task<InstallRequest> LookUpAsync(InstallRequest install, CancellationToken cancellationToken)
     {
         var place = IndexOf(await store.ReadAsync(cancellationToken));
         using var slot = await _indexReads.EnterAsync(cancellationToken);
-        var wanted = order.Version is null ? order.Module : $"{order.Module}@{order.Version}";
-        var entry = (await ReadIndexAsync(place, cancellationToken)).Find(order.Module!, order.Version) ?? throw new CommandException(
+        var wanted = install.Version is null ? install.Module : $"{install.Module}@{install.Version}";
+        var entry = (await ReadIndexAsync(place, cancellationToken)).Find(install.Module!, install.Version) ?? throw new CommandException(
             Errno.NotFound, $"the index at {PackageLocation.Show(place)} has no '{wanted}'; see 'ceph module search'");
-        return order with
+        return install with
         {
             Url = PackageLocation.Beside(place, entry.File),
-            Sha256 = order.Sha256 ?? entry.Sha256,
+            Sha256 = install.Sha256 ?? entry.Sha256,
             Version = entry.Version,
-            IsNewestOfIndex = order.Version is null,
-            IsFromPlainIndex = place.Scheme == Uri.UriSchemeHttp && order.Sha256 is null,
+            IsNewestOfIndex = install.Version is null,
+            IsFromPlainIndex = place.Scheme == Uri.UriSchemeHttp && install.Sha256 is null,
         };
     }
 

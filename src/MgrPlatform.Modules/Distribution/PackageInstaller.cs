@@ -17,8 +17,9 @@ namespace MgrPlatform.Modules.Distribution;
 /// and one key last. Each step is idempotent: a client whose manager dies sends its command to the next one.
 /// </summary>
 internal sealed class PackageInstaller(
-    HostEnvironment env, ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, PackageChanges changes,
-    PackageReviewer reviewer, UpgradeWatch watch, ChangePlanner planner, ModuleSecrets secrets, PackageLocks locks, PackageTrust trust)
+    HostEnvironment env, ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, InstalledCode installedCode,
+    PackageReviewer reviewer, PackageTrial trial, PackageCommitter committer, PackageReplies replies, UpgradeWatch watch,
+    ChangePlanner planner, ModuleSecrets secrets, PackageLocks locks, PackageTrust trust)
 {
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan WatchPollInterval = TimeSpan.FromMilliseconds(200);
@@ -30,21 +31,21 @@ internal sealed class PackageInstaller(
     public static CommandException NotInstalled(string module) =>
         new(Errno.NotFound, $"no package '{module}' is installed; install it with 'ceph module install -i FILE'");
 
-    public async Task<PackageOutcome> InstallAsync(PackageOrder order, ClientWatch client, CancellationToken cancellationToken)
+    public async Task<PackageOutcome> InstallAsync(InstallRequest install, ClientWatch client, CancellationToken cancellationToken)
     {
-        var (contents, sha256) = await FetchAsync(order, client.Token);
+        var (contents, sha256) = await FetchAsync(install, client.Token);
         var module = contents.Name;
         await FetchReplacedAsync(module, sha256, client.Token);
         PackageOutcome outcome;
         Task<CommandException?>? verdict;
         using (await LockAfterWatchAsync(module, sha256, client.Token))
         {
-            if (order.IsUpgrade && watch.TakeUnreportedFailure(module, sha256) is { } unreported)
+            if (install.IsUpgrade && watch.TakeUnreportedFailure(module, sha256) is { } unreported)
             {
                 throw unreported;
             }
 
-            (outcome, var installed) = await InstallLockedAsync(order, contents, sha256, client, cancellationToken);
+            (outcome, var installed) = await InstallLockedAsync(install, contents, sha256, client, cancellationToken);
             verdict = installed.Watch is null ? null : watch.Join(module, installed);
         }
 
@@ -54,17 +55,17 @@ internal sealed class PackageInstaller(
             throw failure;
         }
 
-        return await changes.ConcludeAsync(outcome, cache.PluginOf(module, sha256), order.Enables, client, cancellationToken);
+        return await replies.ConcludeAsync(outcome, cache.PluginOf(module, sha256), install.Enables, client, cancellationToken);
     }
 
     /// <summary>Makes the checks of <see cref="InstallAsync"/>, but stores nothing and runs none of the package's code.</summary>
-    public async Task<PackagePreview> PreviewAsync(PackageOrder order, CancellationToken cancellationToken)
+    public async Task<PackagePreview> PreviewAsync(InstallRequest install, CancellationToken cancellationToken)
     {
-        var (contents, sha256) = await FetchAsync(order, cancellationToken);
+        var (contents, sha256) = await FetchAsync(install, cancellationToken);
         await FetchReplacedAsync(contents.Name, sha256, cancellationToken);
         var records = await store.ReadAsync(cancellationToken);
         var old = records.Find(contents.Name);
-        var review = Review(order, contents, sha256, records);
+        var review = Review(install, contents, sha256, records);
         string effect;
         if (old is null)
         {
@@ -79,17 +80,17 @@ internal sealed class PackageInstaller(
             effect = $"would replace {old.Current.Version}";
         }
 
-        var mode = order.Observes || modes.IsObserved(contents.Name) ? ", in observe mode" : "";
+        var mode = install.Observes || modes.IsObserved(contents.Name) ? ", in observe mode" : "";
         var condition = old?.Current.Sha256 != sha256 && UnfinishedJobs.Of(env.Backend, contents.Name) is [_, ..] jobs
             ? $"; it needs the code for {UnfinishedJobs.Describe(jobs)}, which a dry run cannot check"
             : "";
-        var data = await planner.DecideAsync(cache.PluginOf(contents.Name, sha256), order.Data, cancellationToken);
+        var data = await planner.DecideAsync(cache.PluginOf(contents.Name, sha256), install.Data, cancellationToken);
         var replaced = old is null ? FindInPluginPaths(contents.Name) : cache.PluginOf(contents.Name, old.Current.Sha256);
         review = review with { Refusal = review.Refusal ?? data.Refusal };
         try
         {
-            PackageOptionList.RefuseSecrets(order.Options, contents.Name, declarations: null, secrets);
-            await CheckOverridesAsync(order, contents.Name, order.Options, cancellationToken);
+            PackageOptionList.RefuseSecrets(install.Options, contents.Name, declarations: null, secrets);
+            await CheckOverridesAsync(install, contents.Name, install.Options, cancellationToken);
         }
         catch (CommandException refusal)
         {
@@ -108,13 +109,13 @@ internal sealed class PackageInstaller(
     {
         using var locked = await locks.LockAsync(module, client.Token);
         await planner.RequireWholeDataAsync(module, client.Token);
-        await changes.RecordJsonFormAsync(module, client.Token);
+        await installedCode.RecordJsonFormAsync(module, client.Token);
         var records = await store.ReadAsync(client.Token);
         var uncovered = FindInPluginPaths(module);
         var folder = uncovered?.Folder;
         if (!records.Modules.Contains(module))
         {
-            if (isForced && uncovered is { Problem: null } && await changes.TryFinishDowngradeAsync(uncovered, null, cancellationToken))
+            if (isForced && uncovered is { Problem: null } && await committer.TryFinishDowngradeAsync(uncovered, null, cancellationToken))
             {
                 return $"{module} is removed; it is now loaded from {folder}";
             }
@@ -147,8 +148,18 @@ internal sealed class PackageInstaller(
             // It has the name of one that is always on.
         }
 
-        var problem = await changes.RemoveAsync(module, uncovered, isForced, cancellationToken);
-        await changes.SweepAsync(() => records.Find(module)!.Packages, cancellationToken);
+        var problem = uncovered?.Problem;
+        if (uncovered is { Problem: null })
+        {
+            var result = await committer.ReturnToDirectoryAsync(uncovered, isForced, cancellationToken);
+            problem = result.IsRejected ? throw replies.RefuseRemoval(result.Data) : result.LoadProblem;
+        }
+        else
+        {
+            await committer.RemoveAsync(module, uncovered, cancellationToken);
+        }
+
+        await committer.SweepAsync(() => records.Find(module)!.Packages, cancellationToken);
         var outcome = (folder, problem) switch
         {
             (null, _) => "its options, keys and data are kept",
@@ -161,14 +172,14 @@ internal sealed class PackageInstaller(
         return $"{module} is removed; {outcome}{warning}";
     }
 
-    private static void CheckIdentity(PackageOrder order, PackageContents contents)
+    private static void CheckIdentity(InstallRequest install, PackageContents contents)
     {
-        if (order.Module is { } module && module != contents.Name)
+        if (install.Module is { } module && module != contents.Name)
         {
             throw new CommandException(Errno.Invalid, $"this is a package of '{contents.Name}', not of '{module}'");
         }
 
-        if (order.Version is { } version && !PackageVersion.AreSame(version, contents.Version))
+        if (install.Version is { } version && !PackageVersion.AreSame(version, contents.Version))
         {
             throw new CommandException(
                 Errno.Invalid,
@@ -182,31 +193,31 @@ internal sealed class PackageInstaller(
         $"the upgrade of {module} to {watched.Current.Version} is still being watched; "
             + $"try again later, or run 'ceph module rollback {module} --from {watched.Current.Version}'");
 
-    private CommandException? RefuseReplacement(PackageOrder order, PackageContents contents, string sha256, Installation? old)
+    private CommandException? RefuseReplacement(InstallRequest install, PackageContents contents, string sha256, Installation? old)
     {
         var module = contents.Name;
         if (old is null)
         {
-            return order.IsUpgrade ? NotInstalled(module) : null;
+            return install.IsUpgrade ? NotInstalled(module) : null;
         }
 
         var installed = old.Current.Version;
         if (installed == contents.Version)
         {
-            return old.Watch is null && changes.IsRepack(contents, sha256, old.Current) ? null : new CommandException(
+            return old.Watch is null && installedCode.IsRepack(contents, sha256, old.Current) ? null : new CommandException(
                 Errno.Exists,
                 $"a different package of {module} {installed} is already installed; raise the version in its manifest, "
                     + "or with --version when you pack it");
         }
 
-        if (!order.IsUpgrade)
+        if (!install.IsUpgrade)
         {
-            var source = order.Url is null ? $"{module} -i FILE" : $"{module} --url URL --sha256 {sha256}";
-            source = order.Url is not null && order.Version is not null ? $"{module}@{contents.Version}" : source; // From the index.
+            var source = install.Url is null ? $"{module} -i FILE" : $"{module} --url URL --sha256 {sha256}";
+            source = install.Url is not null && install.Version is not null ? $"{module}@{contents.Version}" : source; // From the index.
             return new CommandException(Errno.Exists, $"{module} {installed} is installed; 'ceph module upgrade {source}' replaces it");
         }
 
-        if (order.IsNewestOfIndex && PackageVersion.IsOlder(contents.Version, than: installed))
+        if (install.IsNewestOfIndex && PackageVersion.IsOlder(contents.Version, than: installed))
         {
             return new CommandException(
                 Errno.Exists,
@@ -219,19 +230,19 @@ internal sealed class PackageInstaller(
 
     private Plugin? FindInPluginPaths(string module) => PluginCatalog.Scan(env.Options.PluginPaths).GetValueOrDefault(module);
 
-    private async Task<(PackageContents Contents, string Sha256)> FetchAsync(PackageOrder order, CancellationToken cancellationToken)
+    private async Task<(PackageContents Contents, string Sha256)> FetchAsync(InstallRequest install, CancellationToken cancellationToken)
     {
-        using var slot = await (order.Url is { IsFile: false } ? _downloads : _unpacks).EnterAsync(cancellationToken);
+        using var slot = await (install.Url is { IsFile: false } ? _downloads : _unpacks).EnterAsync(cancellationToken);
         var records = await store.ReadAsync(cancellationToken);
         return await cache.AddAsync(
-            file => order.Url is { } url
+            file => install.Url is { } url
                 ? PackageLocation.CopyAsync(url, file, PackageContents.MaxPackedBytes, cancellationToken)
-                : file.WriteAsync(order.Input, cancellationToken).AsTask(),
-            order.Sha256,
+                : file.WriteAsync(install.Input, cancellationToken).AsTask(),
+            install.Sha256,
             (package, sha256) =>
             {
-                trust.Admit(records, package, sha256, order.IsFromPlainIndex);
-                CheckIdentity(order, package.Contents);
+                trust.Admit(records, package, sha256, install.IsFromPlainIndex);
+                CheckIdentity(install, package.Contents);
             },
             cancellationToken);
     }
@@ -241,7 +252,7 @@ internal sealed class PackageInstaller(
     {
         if ((await store.ReadAsync(cancellationToken)).Find(module)?.Current is { } replaced && replaced.Sha256 != sha256)
         {
-            await changes.TryFetchAsync(module, replaced, cancellationToken);
+            await installedCode.TryFetchAsync(module, replaced, cancellationToken);
         }
     }
 
@@ -265,7 +276,7 @@ internal sealed class PackageInstaller(
         }
     }
 
-    private PackageReview Review(PackageOrder order, PackageContents contents, string sha256, PackageRecords records)
+    private PackageReview Review(InstallRequest install, PackageContents contents, string sha256, PackageRecords records)
     {
         var old = records.Find(contents.Name);
         if (old?.Current.Sha256 == sha256)
@@ -276,19 +287,19 @@ internal sealed class PackageInstaller(
         }
 
         var review = reviewer.Review(records, contents.Name, sha256, old?.Current, isNewCode: old?.Current.Version != contents.Version);
-        return review with { Refusal = RefuseReplacement(order, contents, sha256, old) ?? review.Refusal };
+        return review with { Refusal = RefuseReplacement(install, contents, sha256, old) ?? review.Refusal };
     }
 
     private async Task<(PackageOutcome Outcome, Installation Installed)> InstallLockedAsync(
-        PackageOrder order, PackageContents contents, string sha256, ClientWatch client, CancellationToken cancellationToken)
+        InstallRequest install, PackageContents contents, string sha256, ClientWatch client, CancellationToken cancellationToken)
     {
         await planner.RequireWholeDataAsync(contents.Name, client.Token);
-        await changes.RecordJsonFormAsync(contents.Name, client.Token);
+        await installedCode.RecordJsonFormAsync(contents.Name, client.Token);
 
         // Read again: the module and the trusted keys may have changed during the download.
         var records = await store.ReadAsync(client.Token);
         var (module, old) = (contents.Name, records.Find(contents.Name));
-        var isResent = records.HasRun(module, order.Request);
+        var isResent = records.HasRun(module, install.CommandId);
         if (isResent && old?.Current.Sha256 != sha256)
         {
             var present = old is null ? "has since been removed" : $"has since changed to {old.Current.Version}";
@@ -298,20 +309,20 @@ internal sealed class PackageInstaller(
 
         var signed = trust.Admit(records, sha256);
         var isSame = old?.Current.Version == contents.Version; // The review refuses other code of the same version.
-        var review = Review(order, contents, sha256, records);
+        var review = Review(install, contents, sha256, records);
         if (isResent && old is { Watch: not null, Previous: { } replaced })
         {
             // The upgrade is in force, so only its watch may decide the result.
             return (new PackageOutcome($"{module} {contents.Version}{signed} has replaced {replaced.Version}", review.Difference), old);
         }
 
-        review.Enforce(order.Grants);
+        review.Enforce(install.Grants);
         var signatureWarnings = isSame ? FindLostSignature(module, old!.Current, sha256) : [];
         var plugin = cache.PluginOf(module, sha256);
-        var loaded = await changes.TryAsync(plugin, order.Data, order.Options, client.Token);
-        PackageOptionList.RefuseSecrets(order.Options, module, loaded.Declarations, secrets);
-        var given = PackageOptionList.Validate(order.Options, module, loaded.Declarations);
-        var overrides = await CheckOverridesAsync(order, module, given, client.Token);
+        var loaded = await trial.TestLoadAsync(plugin, install.Data, install.Options, client.Token);
+        PackageOptionList.RefuseSecrets(install.Options, module, loaded.Declarations, secrets);
+        var given = PackageOptionList.Validate(install.Options, module, loaded.Declarations);
+        var overrides = await CheckOverridesAsync(install, module, given, client.Token);
         var before = await planner.ReadValuesAsync(module, given, client.Token) ?? [];
         var options = given.Where(option => before[option.Key] != option.Value).ToDictionary();
         RefuseOtherOptions(plugin, isSame ? options : []);
@@ -320,24 +331,25 @@ internal sealed class PackageInstaller(
         // An identical package is stored again too, which restores lost chunks and updates a changed URL.
         var package = new StoredPackage(contents.Version, sha256, StoreVersion: StoreVersionRecord.VersionOf(plugin));
         package = new FileInfo(cache.ArchiveOf(sha256)).Length > PackageContents.MaxStoredBytes
-            ? package with { Url = order.Url!.OriginalString }
+            ? package with { Url = install.Url!.OriginalString }
             : await store.UploadAsync(package, await File.ReadAllBytesAsync(cache.ArchiveOf(sha256), cancellationToken), cancellationToken);
         var wanted = isSame
             ? old! with { Current = package }
-            : new Installation(Installation.CurrentFormat, package, old?.Current, Watch: NewWatch(order, module, old))
+            : new Installation(Installation.CurrentFormat, package, old?.Current, Watch: NewWatch(install, module, old))
             {
                 PreviousOptions = old is null || options.Count == 0 ? null : options.Keys.ToDictionary(name => name, name => before[name]),
                 Options = old is null || options.Count == 0
                     ? null
                     : options.ToDictionary(static option => option.Key, static option => Installation.Abridge(option.Value)),
             };
-        wanted = wanted with { Requests = records.RequestsAfter(module, order.Request) };
-        var change = new PackageChange(plugin, wanted, order.Data, options);
-        var data = await (order.Observes
-            ? changes.ChangeObservedAsync(change, old, cancellationToken)
-            : changes.ChangeAsync(change, old, cancellationToken));
-        wanted = change.RecordFor(data)!;
-        if (order.Enables)
+        wanted = wanted with { Requests = records.RequestsAfter(module, install.CommandId) };
+        var change = new PackageChange(plugin, wanted, install.Data, options);
+        var result = await (install.Observes
+            ? committer.ChangeObservedAsync(change, old, cancellationToken)
+            : committer.ChangeAsync(change, old, cancellationToken));
+        replies.RequireInstalled(result);
+        wanted = change.RecordFor(result.Data)!;
+        if (install.Enables)
         {
             await store.SetEnabledAsync(module, isEnabled: true, cancellationToken);
         }
@@ -359,7 +371,7 @@ internal sealed class PackageInstaller(
         var outcome = new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference)
         {
             Errors = loaded.Errors,
-            Note = isSame ? "" : data.Describe(order.Data),
+            Note = isSame ? "" : result.Data.Describe(install.Data),
             Warnings =
             [
                 .. loaded.Declarations.LostCommands.Except(loaded.Errors), .. overrides, .. signatureWarnings,
@@ -394,7 +406,7 @@ internal sealed class PackageInstaller(
     /// <summary>The options are stored in the section <c>mgr</c>. The module would lose them as soon as it has started.</summary>
     /// <returns>The warnings, if the operator allows that.</returns>
     private async Task<string[]> CheckOverridesAsync(
-        PackageOrder order, string module, Dictionary<string, string?> options, CancellationToken cancellationToken)
+        InstallRequest install, string module, Dictionary<string, string?> options, CancellationToken cancellationToken)
     {
         var own = options.Count == 0 ? KeySnapshot.Empty : await env.Backend.ReadOwnOptionsAsync(cancellationToken);
         var section = $"mgr.{env.Backend.Identity.ManagerId}";
@@ -405,14 +417,14 @@ internal sealed class PackageInstaller(
                where own.TryGetValue(key, out var value) && value != option.Value
                select $"the section {section} overrides the option '{option.Key}'; remove that value with 'ceph config rm {section} {key}'",
         ];
-        return problems is [var first, ..] && !order.AllowsOverridden
+        return problems is [var first, ..] && !install.AllowsOverridden
             ? throw new CommandException(Errno.Exists, $"nothing was changed, because {first}, or add --allow-overridden")
             : problems;
     }
 
-    private PendingWatch? NewWatch(PackageOrder order, string module, Installation? old) =>
-        old is not null && order.WatchSeconds > 0 && env.Backend.EnabledModules.Contains(module)
-            ? new PendingWatch(UpgradeWatch.NewId(), order.WatchSeconds, old.Previous, old.RolledBack)
+    private PendingWatch? NewWatch(InstallRequest install, string module, Installation? old) =>
+        old is not null && install.WatchSeconds > 0 && env.Backend.EnabledModules.Contains(module)
+            ? new PendingWatch(UpgradeWatch.NewId(), install.WatchSeconds, old.Previous, old.RolledBack)
             {
                 FailingSchedules = string.Join(' ', watch.FindFailingWork(module)),
                 OlderOptions = old.PreviousOptions,

@@ -106,8 +106,8 @@ internal sealed partial class PackageMirror(
         return new Lease(() => AddHolds(-1));
     }
 
-    /// <summary>A command has brought it here.</summary>
-    public void Have(string module, string sha256)
+    /// <summary>Records that a command has put the package into the cache.</summary>
+    public void MarkAvailable(string module, string sha256)
     {
         lock (_lock)
         {

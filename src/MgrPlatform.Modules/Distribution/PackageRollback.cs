@@ -9,8 +9,8 @@ namespace MgrPlatform.Modules.Distribution;
 
 /// <summary><c>module rollback</c>. It undoes only the version that its sender has named, or that was installed when it arrived.</summary>
 internal sealed class PackageRollback(
-    HostEnvironment env, PackageLocks locks, PackageStore store, PackageCache cache, PackageChanges changes, PackageReviewer reviewer,
-    PackageTrust trust, ChangePlanner planner)
+    HostEnvironment env, PackageLocks locks, PackageStore store, PackageCache cache, InstalledCode installedCode, PackageReviewer reviewer,
+    PackageTrust trust, PackageTrial trial, ChangePlanner planner, PackageCommitter committer, PackageReplies replies)
 {
     /// <summary>For each module whose last upgrade has failed on this manager, the checksum of the package that it had before.</summary>
     private readonly ConcurrentDictionary<string, string> _failedUpgrades = new(StringComparer.Ordinal);
@@ -27,21 +27,19 @@ internal sealed class PackageRollback(
 
     /// <param name="from">The version to undo; null for that of the last upgrade.</param>
     public async Task<PackageOutcome> RollBackAsync(
-        string module, string? from, bool isGranted, DataOrder order, string? request, ClientWatch client,
+        string module, string? from, bool isGranted, DataPolicy policy, string? request, ClientWatch client,
         CancellationToken cancellationToken)
     {
         // A read from the monitors would also show a commit that is in progress, which the sender cannot have seen.
-        var seen = PackageRecords.Installations.Find(env.Backend.Store, module).Value
+        var atArrival = PackageRecords.Installations.Find(env.Backend.Store, module).Value
             ?? (await store.ReadAsync(client.Token)).Find(module) ?? throw PackageInstaller.NotInstalled(module);
-        var shown = from ?? seen.Current.Version;
-        if (from is null && seen is { RolledBackFrom: null, Previous: not null })
+        if (from is null && atArrival is { RolledBackFrom: null, Previous: not null })
         {
-            RefuseAfterFailedUpgrade(module, seen);
+            RefuseAfterFailedUpgrade(module, atArrival);
         }
 
-        // After a rollback, the sender may not know of it: a script runs 'upgrade || rollback', or two operators react at once.
-        from ??= seen.RolledBackFrom ?? seen.Current.Version;
-        if (seen.Previous is { } expected && PackageVersion.AreSame(from, seen.Current.Version))
+        var willRollBack = PackageVersion.AreSame(from ?? GuessVersionToUndo(atArrival, atArrival), atArrival.Current.Version);
+        if (willRollBack && atArrival.Previous is { } expected)
         {
             await cache.EnsureAsync(module, expected, store, client.Token); // This may be a download, so it comes before the lock.
         }
@@ -51,20 +49,20 @@ internal sealed class PackageRollback(
         using (await locks.LockAsync(module, client.Token))
         {
             await planner.RequireWholeDataAsync(module, client.Token);
-            await changes.RecordJsonFormAsync(module, client.Token);
+            await installedCode.RecordJsonFormAsync(module, client.Token);
             var records = await store.ReadAsync(client.Token);
             var old = records.Find(module) ?? throw PackageInstaller.NotInstalled(module);
             if (records.HasRun(module, request))
             {
                 return old.RolledBackFrom is { } last && old.Requests![0] == request
-                    ? await RepeatAsync(module, old, last, order, cancellationToken)
+                    ? await RepeatAsync(module, old, last, policy, cancellationToken)
                     : new PackageOutcome($"{module} was already rolled back by this command, and now has version {old.Current.Version}");
             }
 
-            from = PackageVersion.AreSame(from, old.Current.Version) ? shown : from; // An undone version can be installed again.
+            from ??= GuessVersionToUndo(atArrival, old);
             if (!PackageVersion.AreSame(from, old.Current.Version) || old.Previous is not { } previous)
             {
-                return await RepeatAsync(module, old, from, order, cancellationToken);
+                return await RepeatAsync(module, old, from, policy, cancellationToken);
             }
 
             await cache.EnsureAsync(module, previous, store, client.Token);
@@ -86,7 +84,7 @@ internal sealed class PackageRollback(
             review.Enforce(isGranted);
             var plugin = cache.PluginOf(module, previous.Sha256);
             var options = await planner.ReadRollbackOptionsAsync(module, old, client.Token);
-            await changes.TryAsync(plugin, order, Allowed(options, isGranted), client.Token);
+            await trial.TestLoadAsync(plugin, policy, Allowed(options, isGranted), client.Token);
             options = await planner.ReadRollbackOptionsAsync(module, old, client.Token); // That load can take long.
             client.ThrowIfGone();
             var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true)
@@ -94,20 +92,31 @@ internal sealed class PackageRollback(
                 RolledBackFrom = old.Current.Version,
                 Requests = records.RequestsAfter(module, request),
             };
-            change = new PackageChange(plugin, wanted, order, Allowed(options, isGranted));
+            change = new PackageChange(plugin, wanted, policy, Allowed(options, isGranted));
             var kept = old.PreviousOptions?.Keys.Except(options.Keys).ToList();
-            var data = await changes.ChangeAsync(change, old, cancellationToken);
+            var result = await committer.ChangeAsync(change, old, cancellationToken);
+            replies.RequireInstalled(result);
             outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference)
             {
                 Note = PackageOutcome.Lines(
-                    data.Describe(order),
+                    result.Data.Describe(policy),
                     Describe("these options have their previous values again", change.Options?.Keys),
                     Describe("these options were changed after the upgrade, and keep their values", kept)),
             };
         }
 
-        return await changes.ConcludeAsync(outcome, change.Code, isEnabled: false, client, cancellationToken);
+        return await replies.ConcludeAsync(outcome, change.Code, isEnabled: false, client, cancellationToken);
     }
+
+    /// <summary>
+    /// The version that a command without <c>--from</c> means. If the last change was a rollback, the sender may not know of it: a script
+    /// runs 'upgrade || rollback', or two operators react at once. It then means the version that was rolled back, unless another command
+    /// has installed that version again while this one waited for the lock.
+    /// </summary>
+    private static string GuessVersionToUndo(Installation atArrival, Installation now) =>
+        atArrival.RolledBackFrom is { } rolledBack && !PackageVersion.AreSame(rolledBack, now.Current.Version)
+            ? rolledBack
+            : atArrival.Current.Version;
 
     private static string Describe(string what, IReadOnlyCollection<string>? options) =>
         options is { Count: > 0 } ? $"note: {what}: {string.Join(", ", options.Order(StringComparer.Ordinal))}" : "";
@@ -133,7 +142,7 @@ internal sealed class PackageRollback(
 
     /// <summary>Replies to a command that finds nothing to undo. It succeeds if that version was undone already.</summary>
     private async Task<PackageOutcome> RepeatAsync(
-        string module, Installation installed, string from, DataOrder order, CancellationToken cancellationToken)
+        string module, Installation installed, string from, DataPolicy policy, CancellationToken cancellationToken)
     {
         var version = installed.Current.Version;
         var isInstalled = PackageVersion.AreSame(from, version);
@@ -143,16 +152,16 @@ internal sealed class PackageRollback(
                 Errno.NotFound, $"cannot roll back: {module} {version} is the first version installed in this cluster");
         }
 
-        if (!isInstalled && !(installed.RolledBackFrom is { } undone && PackageVersion.AreSame(from, undone)))
+        if (!isInstalled && !(installed.RolledBackFrom is { } rolledBack && PackageVersion.AreSame(from, rolledBack)))
         {
             throw new CommandException(
                 Errno.Stale, $"nothing was changed, because {module} now has version {version}, and not {ModuleText.Printable(from)}");
         }
 
-        if (order.IsForced)
+        if (policy.IsForced)
         {
             await cache.EnsureAsync(module, installed.Current, store, cancellationToken);
-            await changes.TryFinishDowngradeAsync(cache.PluginOf(module, installed.Current.Sha256), installed, cancellationToken);
+            await committer.TryFinishDowngradeAsync(cache.PluginOf(module, installed.Current.Sha256), installed, cancellationToken);
         }
 
         var rest = installed.Previous is null
@@ -160,7 +169,7 @@ internal sealed class PackageRollback(
             : env.Options.Hints.Adapt($"nothing was changed; {HowToGoFurther(module, installed)}");
         return new PackageOutcome($"{module} was already rolled back to {version}; {rest}")
         {
-            Note = order.Restores ? DataPlan.NothingRestored : "",
+            Note = policy.Restores ? DataPlan.NothingRestored : "",
         };
     }
 }

@@ -11,7 +11,8 @@ namespace MgrPlatform.Modules.Distribution;
 
 /// <summary><c>module export</c> and <c>module import</c>.</summary>
 internal sealed class StoreTransfer(
-    HostEnvironment env, ModuleDirectory modules, PackageStore store, PackageChanges changes, ChangePlanner planner, PackageLocks locks)
+    HostEnvironment env, ModuleDirectory modules, PackageStore store, InstalledCode installedCode, PackageReplies replies,
+    ChangePlanner planner, PackageLocks locks)
 {
     /// <param name="copy">A number from <see cref="StoreCopyRecord.InNumberOrder"/>; null for the present data.</param>
     public async Task<CommandResult> ExportAsync(string module, int? copy, CancellationToken cancellationToken)
@@ -44,7 +45,7 @@ internal sealed class StoreTransfer(
         }
 
         await planner.RequireWholeDataAsync(module, cancellationToken);
-        await changes.RecordJsonFormAsync(module, cancellationToken);
+        await installedCode.RecordJsonFormAsync(module, cancellationToken);
         var data = await copies.Store.ReadAsync(cancellationToken);
 
         // The data of a removed module can be exported, but a mistyped name must not give an empty backup.
@@ -98,7 +99,7 @@ internal sealed class StoreTransfer(
 
         var reloaded = new PackageOutcome($"{summary}; {module} was reloaded") { ChangesCode = false };
         return env.Backend.EnabledModules.Contains(module) && modules.Find(module)?.Plugin is { } plugin
-            ? await changes.ConcludeAsync(reloaded, plugin, false, client, cancellationToken)
+            ? await replies.ConcludeAsync(reloaded, plugin, false, client, cancellationToken)
             : new PackageOutcome($"{summary} into {module}");
     }
 

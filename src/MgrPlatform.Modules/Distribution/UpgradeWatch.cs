@@ -18,7 +18,8 @@ namespace MgrPlatform.Modules.Distribution;
 /// </summary>
 internal sealed partial class UpgradeWatch(
     HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleRegistry plugins, PackageStore store, PackageCache cache,
-    PackageMirror mirror, PackageChanges changes, ChangePlanner planner, PackageLocks locks, CancellationToken stopping) : IHostFeature
+    PackageMirror mirror, PackageCommitter committer, PackageReplies replies, ChangePlanner planner, PackageLocks locks,
+    CancellationToken stopping) : IHostFeature
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
@@ -232,7 +233,7 @@ internal sealed partial class UpgradeWatch(
         try
         {
             await cache.EnsureAsync(module, previous, store, stopping);
-            mirror.Have(module, previous.Sha256);
+            mirror.MarkAvailable(module, previous.Sha256);
         }
         catch (CommandException)
         {
@@ -240,8 +241,8 @@ internal sealed partial class UpgradeWatch(
         }
 
         var plugin = cache.PluginOf(module, previous.Sha256);
-        var data = await planner.DecideAsync(plugin, new DataOrder(DataOrder.Kind.Watch), stopping);
-        var hasCopy = data.HasMigrationCopy && await IsWholeAsync(module, data.Fitting!);
+        var data = await planner.DecideAsync(plugin, new DataPolicy(DataPolicy.Kind.Watch), stopping);
+        var hasCopy = data.HasMigrationCopy && await IsWholeAsync(module, data.RestorableCopy!);
         var leftovers = DescribeLeftovers(entry); // Before the restored code writes keys of its own.
         var isCommitted = data.Refusal is null && (hasCopy || data.Restored is null);
         if (isCommitted)
@@ -254,8 +255,8 @@ internal sealed partial class UpgradeWatch(
                 Requests = record.Requests,
             };
             var options = await planner.ReadRollbackOptionsAsync(module, record, stopping);
-            var change = new PackageChange(plugin, restored, new(DataOrder.Kind.Watch), options);
-            (data, _) = await changes.CommitAsync(change, stopping);
+            var change = new PackageChange(plugin, restored, new(DataPolicy.Kind.Watch), options);
+            data = (await committer.CommitAsync(change, stopping)).Data;
             hasCopy = data.HasMigrationCopy;
         }
 
@@ -274,8 +275,8 @@ internal sealed partial class UpgradeWatch(
             Report(module, leftovers);
         }
 
-        await changes.SweepAsync(() => record.Packages, stopping);
-        var (state, _) = await changes.StateAsync(module, isEnabled: false, isCaller: false, stopping);
+        await committer.SweepAsync(() => record.Packages, stopping);
+        var (state, _) = await replies.DescribeStateAsync(module, isEnabled: false, isCaller: false, stopping);
         var withData = data.Restored is null ? "" : " with its data";
         var outcome = $"{module} {previous.Version} was restored{withData}{state}" + (leftovers is null ? "" : $"\nwarning: {leftovers}");
         return new CommandException(Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{outcome}");
@@ -320,7 +321,7 @@ internal sealed partial class UpgradeWatch(
     private async Task KeepAsync(string module, Installation record)
     {
         await store.CommitAsync(module, record with { Watch = null }, stopping);
-        await changes.SweepAsync(() => record.Packages, stopping);
+        await committer.SweepAsync(() => record.Packages, stopping);
     }
 
     private void Report(string module, string news)

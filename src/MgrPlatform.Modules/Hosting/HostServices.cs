@@ -157,32 +157,39 @@ public static class HostServices
         .AddScoped(static s => new PackageTrust(s.Get<PackageOptions>(), s.Get<PackageCache>()))
         .AddScoped(static s => new PackageReviewer(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<SandboxPlanner>(), s.Get<PackageCache>(), s.Get<PackageTrust>()))
-        .AddScoped(static s => new PackageChanges(
-            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<ModuleCommandTable>(),
-            s.Get<AgentFactory>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
-            s.Get<ChangePlanner>(), s.Get<ModuleArrival>(), s.Get<PackageOptions>(), s.Get<VersionWatch>(), s.Get<PackageLocks>(),
-            s.Get<RouteLocator>(), s.Get<PackageTrust>()))
+        .AddScoped(static s => new InstalledCode(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageCache>()))
+        .AddScoped(static s => new PackageTrial(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(), s.Get<AgentFactory>(), s.Get<PackageCache>(),
+            s.Get<ChangePlanner>(), s.Get<PackageReplies>()))
+        .AddScoped(static s => new PackageCommitter(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<ModuleModes>(), s.Get<PackageStore>(),
+            s.Get<PackageMirror>(), s.Get<ChangePlanner>(), s.Get<PackageLocks>(), s.Get<PackageTrust>()))
+        .AddScoped(static s => new PackageReplies(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(), s.Get<ModuleModes>(), s.Get<PackageCache>(),
+            s.Get<ChangePlanner>(), s.Get<ModuleArrival>(), s.Get<PackageOptions>(), s.Get<VersionWatch>(), s.Get<RouteLocator>()))
         .AddScoped(static _ => new PackageLocks())
         .AddScoped(static s => new ChangePlanner(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PendingChanges>()))
         .AddScoped(static s => new PackageRollback(
-            s.Get<HostEnvironment>(), s.Get<PackageLocks>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageChanges>(),
-            s.Get<PackageReviewer>(), s.Get<PackageTrust>(), s.Get<ChangePlanner>()))
+            s.Get<HostEnvironment>(), s.Get<PackageLocks>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<InstalledCode>(),
+            s.Get<PackageReviewer>(), s.Get<PackageTrust>(), s.Get<PackageTrial>(), s.Get<ChangePlanner>(), s.Get<PackageCommitter>(),
+            s.Get<PackageReplies>()))
         .AddScoped(static s => new StoreTransfer(
-            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageChanges>(), s.Get<ChangePlanner>(),
-            s.Get<PackageLocks>()))
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<InstalledCode>(), s.Get<PackageReplies>(),
+            s.Get<ChangePlanner>(), s.Get<PackageLocks>()))
         .AddFeature(static s => new ModuleArrival(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>()))
         .AddScoped(static s => new PackageInstaller(
             s.Get<HostEnvironment>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
-            s.Get<PackageChanges>(), s.Get<PackageReviewer>(), s.Get<UpgradeWatch>(), s.Get<ChangePlanner>(), s.Get<ModuleSecrets>(),
-            s.Get<PackageLocks>(), s.Get<PackageTrust>()))
+            s.Get<InstalledCode>(), s.Get<PackageReviewer>(), s.Get<PackageTrial>(), s.Get<PackageCommitter>(), s.Get<PackageReplies>(),
+            s.Get<UpgradeWatch>(), s.Get<ChangePlanner>(), s.Get<ModuleSecrets>(), s.Get<PackageLocks>(), s.Get<PackageTrust>()))
         .AddFeature(static s => new RequiredModules(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>()))
         .AddFeature(static s => new PackageMirror(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<IPackageFiles>(), s.Get<HostSignals>()))
         .AddFeature(static s => new UpgradeWatch(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<PackageStore>(),
-            s.Get<PackageCache>(), s.Get<PackageMirror>(), s.Get<PackageChanges>(), s.Get<ChangePlanner>(), s.Get<PackageLocks>(),
-            s.Get<HostSignals>().Stopping))
+            s.Get<PackageCache>(), s.Get<PackageMirror>(), s.Get<PackageCommitter>(), s.Get<PackageReplies>(), s.Get<ChangePlanner>(),
+            s.Get<PackageLocks>(), s.Get<HostSignals>().Stopping))
         .AddFeature(static s => new VersionWatch(
             s.Get<HostEnvironment>(), s.Get<PackageOptions>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(),
             s.Get<PackageMirror>(), s.Get<HostSignals>().Stopping))

@@ -46,12 +46,10 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
         Decision(isAccepted: false, $"The fix is withheld. {reason}") with { Remedy = remedy };
 
     private static List<Reason> ReasonsOf(FixRequest fix, Assessment assessment) =>
-        assessment.Reasons.FindAll(reason => !(fix.IsPaced && reason.Code == "pg_limit"));
+        assessment.Reasons.FindAll(reason => !(fix.IsPaced && reason.IsAvoidedByPacing));
 
     /// <summary>Blocked I/O is worse than less redundancy.</summary>
-    private static bool IsObjection(FixRequest fix, Reason reason) => reason.IsUnsafe
-        || reason.Code is "unplaced" or "backfillfull" or QuotaGrowth.Code
-        || (!fix.RestoresIo && reason.Code is "degraded" or "failure_stops_io");
+    private static bool IsObjection(FixRequest fix, Reason reason) => reason.BlocksFix || (reason.ReducesRedundancy && !fix.RestoresIo);
 
     private static FixReviewData? FindObjection(FixRequest fix, Assessment alone, List<Reason> reasons)
     {
@@ -108,7 +106,7 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
         var review = FindObjection(fix, alone, reasons)
             ?? AddToAccepted(fix, alone, reasons)
             ?? Decision(isAccepted: true, FixWording.EffectOf(alone, reasons, movesData)) with { BytesMoved = bytes };
-        var risks = reasons.Where(static reason => reason.Code is not ("much_data" or "nearfull"));
+        var risks = reasons.Where(static reason => reason.IsRisk);
         return review with { MovesData = movesData, Risks = [.. risks.Select(static reason => reason.Text)] };
     }
 
@@ -129,7 +127,7 @@ internal sealed class FixReviewer(Func<Baseline> loadBaseline, ReviewBudget budg
             return Withheld($"It passes alone, but not together with the fixes above it: {objection.Text}", OneAtATime);
         }
 
-        if (together.Reasons.Except([.. earlier.Reasons, .. reasons]).FirstOrDefault(static one => one.Code == "unused_osds") is { } unused)
+        if (together.Reasons.Except([.. earlier.Reasons, .. reasons]).FirstOrDefault(static one => one.LeavesOsdsUnused) is { } unused)
         {
             reasons.Add(unused with { Text = $"Together with the fixes above it: {unused.Text}" });
         }

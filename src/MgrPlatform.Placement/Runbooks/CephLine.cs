@@ -22,9 +22,11 @@ internal static class CephLine
     ];
 
     /// <summary>Whether Ceph has commands that start with the word.</summary>
-    public static bool IsGroup(string word) => word is "tell" or ['-', ..] || Array.Exists(Prefixes, prefix => prefix[0] == word);
+    public static bool IsGroup(string word) =>
+        word == "tell" || word.StartsWith('-') || Array.Exists(Prefixes, prefix => prefix[0] == word);
 
-    public static bool IsCheck(string[] words) => words is ["osd", "safe-to-destroy", ..] or [_, ['o', 'k', '-', ..], ..];
+    public static bool IsCheck(string[] words) =>
+        words is ["osd", "safe-to-destroy", ..] || (words is [_, var verb, ..] && verb.StartsWith("ok-", StringComparison.Ordinal));
 
     public static string[] RemoveClientOptions(IEnumerable<string> arguments)
     {
@@ -51,10 +53,13 @@ internal static class CephLine
         ["tell", var who, "injectargs", .. var rest] when ReadOptions(rest) is { } options =>
             [.. options.Select(option => SetOption(who, option[0], option[1]))],
         ["tell" or "daemon", _, .. var rest] => OnlyReads(DaemonTypes, rest) ? [] : [Operation.Ceph(words)],
-        ["pg", [(>= '0' and <= '9') or UnknownValue.Mark, ..], .. var rest] => OnlyReads(["osd"], rest) ? [] : [Operation.Ceph(words)],
+        ["pg", var id, .. var rest] when IsPgId(id) => OnlyReads(["osd"], rest) ? [] : [Operation.Ceph(words)],
         _ when !Array.Exists(Prefixes, prefix => Matches(prefix, words)) => throw Unknown(words),
         _ => OnlyReads(Targets, words) && !IsCheck(words) ? [] : [Operation.Ceph(words)],
     };
+
+    /// <summary>A PG's ID starts with its pool's number. A value that is not known yet may be one too.</summary>
+    private static bool IsPgId(string word) => word.Length > 0 && (char.IsAsciiDigit(word[0]) || word[0] == UnknownValue.Mark);
 
     /// <summary>The orchestrator declares its actions as arguments, so these two prefixes would match any typo.</summary>
     private static bool Matches(string[] prefix, string[] words) => words.AsSpan().StartsWith(prefix)
@@ -85,7 +90,9 @@ internal static class CephLine
     {
         var words = string.Join(' ', arguments).Split([' ', '='], StringSplitOptions.RemoveEmptyEntries);
         string[][] pairs = [.. words.Where(static word => word != "--").Chunk(2)];
-        return Array.TrueForAll(pairs, static pair => pair is [['-', ..], [not '-', ..]]) ? pairs : null;
+        return Array.TrueForAll(pairs, IsOptionWithValue) ? pairs : null;
+
+        static bool IsOptionWithValue(string[] pair) => pair is [var name, var value] && name.StartsWith('-') && !value.StartsWith('-');
     }
 
     private static Exception Unknown(string[] words)
@@ -103,7 +110,7 @@ internal static class CephLine
             .OrderBy(static pair => (pair.Typos, pair.Typed.Except(pair.Known).Count(), -pair.Known.Length))
             .Select(static pair => $"; did you mean '{pair.Known}'?")
             .FirstOrDefault();
-        return nearest is null && (words[0] is ['-', ..] || !IsGroup(words[0]))
+        return nearest is null && (words[0].StartsWith('-') || !IsGroup(words[0]))
             ? new NotSimulatedException("it is not a known command of Ceph or of its modules")
             : new CommandException(Errno.Invalid, $"Ceph has no command '{string.Join(' ', words)}'{nearest}");
     }

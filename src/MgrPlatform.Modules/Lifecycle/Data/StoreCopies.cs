@@ -69,7 +69,7 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
     {
         using var packed = new MemoryStream((int)Math.Clamp(KeyPieces.CapacityOf(copy.Pieces), 0, StoreExport.MaxBytes / 2));
         await _pieces.ReadAsync(copy.Upload, copy.Pieces, packed, StoreExport.MaxBytes, cancellationToken);
-        if (Checksum(packed.GetBuffer().AsSpan(0, (int)packed.Length)) != copy.Sha256)
+        if (StoreTransaction.ChecksumOf(packed.GetBuffer().AsSpan(0, (int)packed.Length)) != copy.Sha256)
         {
             throw new CommandException(Errno.InputOutput, $"the copy of the store ({copy.Describe()}) is damaged");
         }
@@ -113,8 +113,6 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
     /// <summary>Deletes all pieces, also those that a record refers to.</summary>
     public async Task PurgeAsync(CancellationToken cancellationToken) => await _pieces.RemoveAsync(
         (await _pieces.ListAsync(null, cancellationToken)).SelectMany(static keys => keys), cancellationToken);
-
-    private static string Checksum(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
     /// <summary>The compressed file in parts. Each part overwrites the previous one.</summary>
     /// <param name="hash">Receives the parts.</param>

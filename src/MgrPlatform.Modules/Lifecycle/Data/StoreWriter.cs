@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Settings;
@@ -48,7 +47,7 @@ internal sealed class StoreWriter(HostEnvironment env)
         }
         else
         {
-            var id = $"{env.Time.GetUtcNow().ToUnixTimeMilliseconds()}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+            var id = RecordId.Create(env.Time);
             var name = $"{module}/{StoreTransaction.NamePrefix}{id}";
             await StoreRecordAsync(name, writes);
             try

@@ -8,8 +8,8 @@ namespace MgrPlatform.Modules.Runtimes.DotNet;
 
 /// <summary>
 /// The assemblies of a built plugin that are newer than their copies in the shared framework. As in an application, they must replace
-/// those copies in the whole process, or the SDK and the module would have two different <c>ILogger</c> types. This is only for a
-/// module that is not the application: .NET does the same for one that is.
+/// those copies in the whole process, or the SDK and the module would have two different <c>ILogger</c> types. Only a module in its
+/// own load context needs this. For a module that is the entry assembly of its process, .NET already prefers the newer copy.
 /// </summary>
 internal sealed class FrameworkUpgrades
 {

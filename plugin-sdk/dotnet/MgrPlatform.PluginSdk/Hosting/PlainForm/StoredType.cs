@@ -6,7 +6,10 @@ using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.PluginSdk.Hosting.PlainForm;
 
-/// <summary>Finds the attributes of a type and its members that make its JSON depend on the <see cref="JsonForm"/>.</summary>
+/// <summary>
+/// Finds out whether a type's JSON differs between the two forms of stored values, which <see cref="JsonForm"/> defines: the one that
+/// obeys every attribute of System.Text.Json, and the plain one that ignores most of them.
+/// </summary>
 internal sealed class StoredType
 {
     private const int MaxTypes = 500; // A generic type can refer to ever larger instances of itself.

@@ -4,7 +4,7 @@ namespace MgrPlatform.Modules.Distribution;
 /// <param name="IsForced">Code may start on data of a later version.</param>
 /// <param name="Restores">Such data is replaced with a copy that the code can read.</param>
 /// <param name="SkipsCopy">No copy is kept of data that is migrated or replaced.</param>
-internal readonly record struct DataOrder(DataOrder.Kind Source, bool IsForced = false, bool Restores = false, bool SkipsCopy = false)
+internal readonly record struct DataPolicy(DataPolicy.Kind Source, bool IsForced = false, bool Restores = false, bool SkipsCopy = false)
 {
     internal enum Kind
     {

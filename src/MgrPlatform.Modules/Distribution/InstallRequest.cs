@@ -2,10 +2,11 @@ namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>A package to install in the cluster: <paramref name="Input"/>, or what is at <paramref name="Url"/>.</summary>
 /// <param name="Module">The module that the package must contain; null for any.</param>
-internal sealed record PackageOrder(string? Module, ReadOnlyMemory<byte> Input, Uri? Url, string? Sha256, bool IsUpgrade, bool Enables)
+internal sealed record InstallRequest(
+    string? Module, ReadOnlyMemory<byte> Input, Uri? Url, string? Sha256, bool IsUpgrade, bool Enables)
 {
     /// <summary>See <see cref="Packages.Installation.Requests"/>. Null if the client never resends the command.</summary>
-    public string? Request { get; init; }
+    public string? CommandId { get; init; }
 
     /// <summary>The version that it must have; null for any.</summary>
     public string? Version { get; init; }
@@ -19,7 +20,7 @@ internal sealed record PackageOrder(string? Module, ReadOnlyMemory<byte> Input, 
     /// <summary>The operator allows wider capabilities, a wider sandbox, or none.</summary>
     public bool Grants { get; init; }
 
-    public DataOrder Data { get; init; }
+    public DataPolicy Data { get; init; }
 
     /// <summary>The options that arrive with the package. A null value removes the option.</summary>
     public Dictionary<string, string?> Options { get; init; } = [];

@@ -1,0 +1,58 @@
+using System.Text;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Jobs;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Lifecycle.Data;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary>Finds what would refuse a package before the running module is stopped for it.</summary>
+internal sealed class PackageTrial(
+    HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands, AgentFactory agents, PackageCache cache,
+    ChangePlanner planner, PackageReplies replies)
+{
+    /// <summary>Loads the package once, with its future options and data, without starting it.</summary>
+    /// <exception cref="CommandException">The package must not be committed.</exception>
+    public async Task<LoadResult> TestLoadAsync(
+        Plugin plugin, DataPolicy policy, Dictionary<string, string?> newOptions, CancellationToken cancellationToken)
+    {
+        var module = plugin.Name;
+        var data = await planner.DecideAsync(plugin, policy, cancellationToken);
+        await using var trial = data.Refusal is { } refusal ? throw refusal : agents.Create(module, plugin);
+        trial.TrialChange = planner.Plan(module, newOptions, data);
+        if (data.Restored is { } copy)
+        {
+            // This also proves that the copy is whole, before the module is stopped for it.
+            var values = (await new StoreCopies(env, module).LoadAsync(copy, cancellationToken)).Values;
+            trial.TrialStore = KeySnapshot.Of(
+                values.Select(pair => KeyValuePair.Create(StoreKey.Of(module, pair.Key), Encoding.UTF8.GetString(pair.Value))));
+        }
+
+        var result = await LoadResult.LoadAsync(trial, commands, cancellationToken);
+        if (result.Problem is { } problem)
+        {
+            var reason = problem.Replace(plugin.Folder, module, StringComparison.Ordinal);
+            throw replies.NotLoaded(plugin, "nothing was changed", reason);
+        }
+
+        // Nothing is taken away if the module's code is lost, or is this code. A package that has just arrived is not scanned yet.
+        var installed = PackageRecords.Installations.Find(env.Backend.Store, module).Value?.Current;
+        var replaced = installed is not null && cache.Has(installed.Sha256, module)
+            ? cache.FolderOf(installed.Sha256, module)
+            : modules.Find(module)?.Plugin?.Folder;
+        var replacesCode = replaced is not null && replaced != plugin.Folder;
+        if (replacesCode && UnfinishedJobs.MissingFrom(trial.Declarations, env.Backend, module) is [var first, ..] missing)
+        {
+            throw new CommandException(
+                Errno.Busy,
+                $"{module} {plugin.Version} has no code for {UnfinishedJobs.Describe(missing)}, so nothing was changed; "
+                    + $"wait for the end, or run 'ceph module job cancel {module} {ShellWords.Quote(first.Id)}'");
+        }
+
+        return result;
+    }
+}
