@@ -25,7 +25,8 @@ internal sealed class AdapterHandshake : ITestPipelineStartup
         if (_run.Elapsed > ShortRun && Console.IsInputRedirected)
         {
             // The adapter writes one byte to standard input when it has read the final message.
-            await Task.WhenAny(Task.Run(static () => Console.OpenStandardInput().ReadByte()), Task.Delay(MaxWait));
+            Task read = Task.Run(static () => Console.OpenStandardInput().ReadByte());
+            await read.WaitAsync(MaxWait).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

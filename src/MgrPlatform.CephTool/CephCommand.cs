@@ -41,7 +41,7 @@ public static class CephCommand
     {
         if (arguments.Version)
         {
-            await Console.Out.WriteLineAsync(Product.VersionLine);
+            Console.Out.WriteLine(Product.VersionLine);
             return ExitCode.Success;
         }
 
@@ -54,7 +54,7 @@ public static class CephCommand
         PipedCommands? piped = null;
         if (arguments.Help && arguments.Words.IsEmpty)
         {
-            await Console.Out.WriteLineAsync(CephUsage.Text);
+            Console.Out.WriteLine(CephUsage.Text);
         }
         else if (arguments.Words.IsEmpty && arguments.Watch is null)
         {
@@ -124,7 +124,7 @@ public static class CephCommand
 
         if (arguments.Verbose)
         {
-            await Console.Error.WriteLineAsync($"Submitting command: {command.ToJsonString()}");
+            Console.Error.WriteLine($"Submitting command: {command.ToJsonString()}");
         }
 
         var input = arguments.TypedInput ?? await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);

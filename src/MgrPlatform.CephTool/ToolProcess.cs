@@ -19,7 +19,7 @@ public static class ToolProcess
         }
         catch (CommandLineException error)
         {
-            await Console.Error.WriteLineAsync($"mgrp: {error.Message}");
+            Console.Error.WriteLine($"mgrp: {error.Message}");
             return error.ExitCode;
         }
         catch (OperationCanceledException) when (interrupt.Token.IsCancellationRequested)

@@ -160,7 +160,7 @@ public sealed class RouteDescriptionTests
         var schema = content[media]!.DeepClone();
         schema["$defs"] = description["schemas"]!.DeepClone();
         var text = schema.ToJsonString().Replace("#/components/schemas/", "#/$defs/", StringComparison.Ordinal);
-        var body = media == "text/plain" ? JsonSerializer.SerializeToNode(response.Text) : JsonNode.Parse(response.Text);
+        var body = media == "text/plain" ? JsonSerializer.SerializeToElement(response.Text) : JsonElement.Parse(response.Text);
         Assert.True(JsonSchema.FromText(text).Evaluate(body).IsValid, $"{response.Text} does not match {text}");
     }
 

@@ -37,7 +37,7 @@ public static class CephCompletion
     {
         foreach (var candidate in await CandidatesAsync(words, cancellationToken))
         {
-            await output.WriteLineAsync(candidate);
+            output.WriteLine(candidate);
         }
 
         return ExitCode.Success;

@@ -134,7 +134,7 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
 
         if (IsVerbose)
         {
-            await stderr.WriteLineAsync($"Submitting command: {command.ToJsonString()}");
+            stderr.WriteLine($"Submitting command: {command.ToJsonString()}");
         }
 
         return await cluster.SendAsync(target, command, input, cancellationToken);

@@ -36,7 +36,7 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
             var configuration = CephConfiguration.Load(ClusterConfiguration.Source(arguments));
             foreach (var problem in configuration.Snapshot.Problems)
             {
-                await warnings.WriteLineAsync($"mgrp: ceph: {problem.Message}");
+                warnings.WriteLine($"mgrp: ceph: {problem.Message}");
             }
 
             var client = await ClusterConnector.ConnectAsync(

@@ -38,7 +38,7 @@ internal sealed class CephCliPrinter(ReplyFormat format, ReplyFile? file, Stream
 
         if (!result.IsSuccess)
         {
-            await stderr.WriteLineAsync($"Error {ErrnoName.Of(result.Code)}: {result.Status}");
+            stderr.WriteLine($"Error {ErrnoName.Of(result.Code)}: {result.Status}");
             return Math.Abs(result.Code) & 0xff;
         }
 
@@ -46,7 +46,7 @@ internal sealed class CephCliPrinter(ReplyFormat format, ReplyFile? file, Stream
         {
             if (line.Length > 0)
             {
-                await stderr.WriteLineAsync(line);
+                stderr.WriteLine(line);
             }
         }
 

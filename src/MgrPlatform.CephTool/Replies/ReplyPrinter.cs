@@ -15,14 +15,14 @@ internal sealed class ReplyPrinter(ReplyFormat format, CephArguments arguments, 
             // A host reports an interrupted command as ECANCELED, which is also the exit code for findings.
             cancellationToken.ThrowIfCancellationRequested();
             await WriteAsync(result.Output, isSuccess: false, cancellationToken);
-            await Console.Error.WriteLineAsync($"Error {ErrnoName.Of(result.Code)}: {result.Status}");
+            Console.Error.WriteLine($"Error {ErrnoName.Of(result.Code)}: {result.Status}");
             return Math.Abs(result.Code) & 0xff; // An exit code has 8 bits, which is enough for every errno.
         }
 
         await WriteAsync(format.Render(result.Output, out var note), isSuccess: true, cancellationToken);
         foreach (var line in new[] { result.Status, note }.Where(static line => line.Length > 0))
         {
-            await Console.Error.WriteLineAsync(line);
+            Console.Error.WriteLine(line);
         }
 
         return ExitCode.Success;

@@ -33,7 +33,7 @@ internal sealed class PipedCommands
             }
             catch (Exception error) when (error is CommandLineException or CommandException)
             {
-                await stderr.WriteLineAsync($"mgrp: {error.Message}");
+                stderr.WriteLine($"mgrp: {error.Message}");
             }
         }
 

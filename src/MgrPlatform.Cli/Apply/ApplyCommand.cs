@@ -50,17 +50,17 @@ internal sealed class ApplyCommand
 
         foreach (var warning in report.Warnings)
         {
-            await parsed.InvocationConfiguration.Error.WriteLineAsync($"mgrp: warning: {ControlCharacters.Replace(warning)}");
+            parsed.InvocationConfiguration.Error.WriteLine($"mgrp: warning: {ControlCharacters.Replace(warning)}");
         }
 
         foreach (var problem in report.Problems.OrderBy(static problem => problem.Line))
         {
             var place = problem.Line > 0 ? $"{parsed.GetValue(_file)}:{problem.Line}: " : "";
             var message = ControlCharacters.ReplaceKeepingLines(problem.Message);
-            await parsed.InvocationConfiguration.Error.WriteLineAsync($"mgrp: {place}{message}");
+            parsed.InvocationConfiguration.Error.WriteLine($"mgrp: {place}{message}");
         }
 
-        await output.WriteLineAsync(format == "plain"
+        output.WriteLine(format == "plain"
             ? report.Summarize(isDryRun)
             : Encoding.UTF8.GetString(JsonBytes.Write(writer => report.ToJson(isDryRun).WriteTo(writer), format == "json-pretty").Span));
         return report.Problems.Count == 0 ? ExitCode.Success : ExitCode.Failure;

@@ -17,7 +17,7 @@ internal static class CephMkfs
         // Rook runs this at every start of the pod.
         if (Path.Exists(directory.Store))
         {
-            await Console.Error.WriteLineAsync($"{directory.Path} already contains a monitor store; nothing was changed");
+            Console.Error.WriteLine($"{directory.Path} already contains a monitor store; nothing was changed");
             return ExitCode.Success;
         }
 
@@ -50,7 +50,7 @@ internal static class CephMkfs
         var initial = InitialMonitors.Choose(id, InitialMonitors.FindOwnAddresses(configuration), hosts, names);
         if (initial.CanOnlyJoin)
         {
-            await Console.Error.WriteLineAsync(
+            Console.Error.WriteLine(
                 $"mon.{id} will join the cluster in mon_host. To create a new cluster of several monitors, "
                 + "list their names in mon_initial_members in the order of mon_host, or pass --monmap FILE");
         }

@@ -42,7 +42,7 @@ internal static class CompletionCommand
         var matching = candidates.Where(text => text.StartsWith(words.LastOrDefault(""), StringComparison.Ordinal));
         foreach (var candidate in matching.Distinct().Order(StringComparer.Ordinal))
         {
-            await output.WriteLineAsync(candidate);
+            output.WriteLine(candidate);
         }
 
         return ExitCode.Success;

@@ -3,6 +3,7 @@ using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Settings;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;
@@ -73,7 +74,7 @@ internal static class ManagerService
                 },
                 loggers,
                 cancellationToken);
-            if (await Task.WhenAny(starting, Task.Delay(LoginTimeout, CancellationToken.None)) != starting)
+            if (!await starting.CompletesWithinAsync(LoginTimeout, TimeProvider.System, CancellationToken.None))
             {
                 notices.ReportReady(static _ => Task.FromResult("waiting for the monitors"));
             }
@@ -106,7 +107,7 @@ internal static class ManagerService
         }
         catch (TimeoutException)
         {
-            await Console.Error.WriteLineAsync(
+            Console.Error.WriteLine(
                 $"mgrp: the modules did not stop within {StopTimeout.TotalSeconds:0} s; their processes exit with the manager");
         }
     }

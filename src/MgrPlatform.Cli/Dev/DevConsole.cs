@@ -1,4 +1,5 @@
 using MgrPlatform.DevHost;
+using MgrPlatform.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Dev;
@@ -50,7 +51,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         // It is still tried: not every command needs a quorum, and a monitor may run in another process.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var command = RunPromptCommandAsync(words, input, limit.Token);
-        while (await Task.WhenAny(command, Task.Delay(QuorumCheckInterval, cancellationToken)) != command)
+        while (!await command.CompletesWithinAsync(QuorumCheckInterval, cancellationToken: cancellationToken))
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (!await cluster.Admin.HasQuorumAsync(QuorumCheckInterval, cancellationToken) && !command.IsCompleted)
@@ -110,7 +111,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
     private async Task ReportStoppedManagersAsync(Task command)
     {
         var managers = cluster.Managers;
-        if (!managers.Names.Any(managers.IsRunning) && await Task.WhenAny(command, Task.Delay(QuorumCheckInterval)) != command)
+        if (!managers.Names.Any(managers.IsRunning) && !await command.CompletesWithinAsync(QuorumCheckInterval))
         {
             var remedy = $"press Ctrl-C, and type 'start {managers.Names[0]}'";
             terminal.Print(LogLevel.Warning, $"this command may need a manager, and all are stopped; {remedy}");

@@ -124,7 +124,7 @@ internal static class MonRunCommand
             await using var daemon = await MonitorDaemon.StartAsync(options, transport, WakingTime.Instance, loggers, cancellationToken);
             await using var socket = adminSocket.Length > 0 ? MonitorSocket.Start(adminSocket, daemon, loggers) : null;
             notices.ReportReady(token => StatusAsync(daemon, token));
-            await output.WriteLineAsync($"READY mon.{options.Name} at {daemon.Addresses}");
+            output.WriteLine($"READY mon.{options.Name} at {daemon.Addresses}");
             await output.FlushAsync(cancellationToken);
             var exit = await daemon.Completion.WaitAsync(cancellationToken);
             return exit.IsFailure ? throw new CommandLineException(exit.Reason, ExitCode.Failure) : ExitCode.Success;

@@ -62,7 +62,7 @@ internal static class BuildTools
         info.RedirectStandardOutput = onOutput is not null;
         var program = info.FileName;
         info.Environment["MSBUILDDISABLENODEREUSE"] = "1";
-        await Console.Error.WriteLineAsync($"{program} {string.Join(' ', info.ArgumentList)}");
+        Console.Error.WriteLine($"{program} {string.Join(' ', info.ArgumentList)}");
         try
         {
             using var process = Process.Start(info)!;

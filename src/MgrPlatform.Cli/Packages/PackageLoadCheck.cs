@@ -63,7 +63,7 @@ internal static class PackageLoadCheck
                 $"the package of {plugin.Name} does not load, so it was not written: {problem}\n{advice}", ExitCode.Failure);
         }
 
-        await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: warning: the module cannot run on this machine: {problem}");
+        Console.Error.WriteLine($"mgrp: {plugin.Name}: warning: the module cannot run on this machine: {problem}");
     }
 
     private static string Advice(Plugin plugin) => plugin.Language switch

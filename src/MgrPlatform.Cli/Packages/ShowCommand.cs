@@ -92,7 +92,7 @@ internal sealed class ShowCommand
         }
         catch (CommandLineException error) when (connection is [])
         {
-            await parsed.InvocationConfiguration.Error.WriteLineAsync(
+            parsed.InvocationConfiguration.Error.WriteLine(
                 ControlCharacters.Replace($"mgrp: not compared with an installed version: {error.Message}"));
             return null;
         }

@@ -41,7 +41,7 @@ internal static class CheckCommand
             if (outcome.Denied.Length > 0 && Directory.Exists(outcome.Plugin.Folder))
             {
                 var folder = ShellWords.Quote(outcome.Plugin.Folder);
-                await Console.Error.WriteLineAsync($"To add the denied capabilities to the manifest, run: mgrp module allow {folder}");
+                Console.Error.WriteLine($"To add the denied capabilities to the manifest, run: mgrp module allow {folder}");
             }
 
             return code;
@@ -186,7 +186,7 @@ internal static class CheckCommand
             // The reason names only the exception, and the module's log ends with this cluster.
             if (Volatile.Read(ref stackTrace) is { } trace)
             {
-                await Console.Error.WriteLineAsync(trace.TrimEnd());
+                Console.Error.WriteLine(trace.TrimEnd());
             }
 
             return (result, [result.Problem ?? status.RestartReason]);

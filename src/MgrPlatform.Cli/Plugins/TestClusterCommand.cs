@@ -71,7 +71,7 @@ internal static class TestClusterCommand
             }
             catch (CommandLineException error)
             {
-                await output.WriteLineAsync(Failure(Errno.Invalid, error.Message));
+                output.WriteLine(Failure(Errno.Invalid, error.Message));
                 return ExitCode.Failure;
             }
         });
@@ -130,7 +130,7 @@ internal static class TestClusterCommand
         while (await Task.Run(input.ReadLine, CancellationToken.None).WaitAsync(cancellationToken) is { } line)
         {
             var reply = await RespondAsync(token => session.CallAsync(JsonNode.Parse(line) as JsonObject ?? [], token), cancellationToken);
-            await output.WriteLineAsync(reply);
+            output.WriteLine(reply);
         }
 
         async Task<JsonNode?> StartAsync(CancellationToken token)

@@ -124,7 +124,7 @@ internal static class RunCommand
         }
 
         await CommandUsage.PrintHelpAsync(commands, topic, line.Program);
-        await Console.Out.WriteLineAsync("\nFor options such as --conf, --from and --format, see 'mgrp run --help'.");
+        Console.Out.WriteLine("\nFor options such as --conf, --from and --format, see 'mgrp run --help'.");
         return true;
     }
 

@@ -9,6 +9,7 @@ using MgrPlatform.Manager.Sidecar;
 using MgrPlatform.Manager.Term;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Hosting;
+using MgrPlatform.Threading;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -116,7 +117,7 @@ public sealed class SidecarHost : IAsyncDisposable
         if (Modules.Running.IsFaulted)
         {
             // Whatever has stalled the host may block its stop too, and the process must exit.
-            await Task.WhenAny(Task.Run(StopAsync), Task.Delay(FailedStopTimeout));
+            await Task.Run(StopAsync).CompletesWithinAsync(FailedStopTimeout);
         }
         else
         {

@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Manager.Sidecar;
 
@@ -73,7 +74,7 @@ internal sealed class PacedFetch(string what, Func<Task> fetch, TimeProvider tim
                 return;
             }
 
-            await Task.WhenAny(fetching, Task.Delay(OutagePoll, time, cancellationToken));
+            await fetching.CompletesWithinAsync(OutagePoll, time, cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();
         }
 

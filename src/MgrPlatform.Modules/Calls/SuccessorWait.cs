@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Calls;
 
@@ -21,7 +22,7 @@ internal static class SuccessorWait
             && $"{request.Command["module"]}".Split('@')[0] == agent.Name;
         if ((owner == agent || replacesCaller) && caller.Plugin.Manifest is { KeepsPorts: true }
             && agent.Runs.TryFind(caller.Run, out var run) && await Task.WhenAny(reply, run.Drained) != reply
-            && await Task.WhenAny(reply, Task.Delay(Grace, time)) != reply)
+            && !await reply.CompletesWithinAsync(Grace, time))
         {
             var advice = replacesCaller ? $"see 'module info {agent.Name}' for the outcome" : "try again in a moment";
             return CommandResult.Failure(

@@ -12,6 +12,7 @@ using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Runtimes.Sampling;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
@@ -220,7 +221,7 @@ internal sealed class ModuleRun
         }
 
         var interrupted = _drainInterrupted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await Task.WhenAny(_drained.Task, _runner.Ended, interrupted.Task, Task.Delay(timeout, _time));
+        await Task.WhenAny(_drained.Task, _runner.Ended, interrupted.Task).CompletesWithinAsync(timeout, _time);
         return _drained.Task.IsCompleted || _runner.Ended.IsCompleted;
     }
 

@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
@@ -46,7 +47,7 @@ internal sealed class RunShutdown(ModuleAgent agent, HostEnvironment env)
         handOver?.Keep(result);
         if (result is not null)
         {
-            await Task.WhenAny(run.Runner.Ended, Task.Delay(ExitTimeout, env.Time, CancellationToken.None));
+            await run.Runner.Ended.CompletesWithinAsync(ExitTimeout, env.Time, CancellationToken.None);
         }
     }
 

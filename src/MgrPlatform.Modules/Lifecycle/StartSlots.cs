@@ -1,5 +1,6 @@
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
@@ -31,7 +32,7 @@ internal sealed class StartSlots(int count, TimeProvider time)
             var started = time.GetTimestamp();
             for (var idle = 0; idle < SamplesToWait && !loading.IsCompleted && time.GetElapsedTime(started) < MaxHold;)
             {
-                await Task.WhenAny(loading, Task.Delay(SampleInterval, time, CancellationToken.None));
+                await loading.CompletesWithinAsync(SampleInterval, time, CancellationToken.None);
                 idle = !loading.IsCompleted && findRunner() is { } runner && !WantsCpu(runner) ? idle + 1 : 0;
             }
         }

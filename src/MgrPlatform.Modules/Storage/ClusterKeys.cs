@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Storage;
 
@@ -108,7 +109,7 @@ public sealed class ClusterKeys(IKeySource source, Action<ImmutableArray<string>
             expected = await source.ReadAsync(key, cancellationToken);
             if (NextChangeUnless(write, key, expected) is { } change)
             {
-                await Task.WhenAny(change, Task.Delay(ReadBackInterval, time, cancellationToken));
+                await change.CompletesWithinAsync(ReadBackInterval, time, cancellationToken);
                 cancellationToken.ThrowIfCancellationRequested();
             }
         }

@@ -55,7 +55,7 @@ internal sealed record Look(
             + $"{Process.Cpu.TotalSeconds:0.00},{Term},{Epoch},{IsAvailable},{Health},{Pgs},"
             + $"{HasReply},{ReplyDuration.TotalMilliseconds:0}");
 
-    private static JsonElement? Json(string? text) => text is null ? null : JsonDocument.Parse(text).RootElement;
+    private static JsonElement? Json(string? text) => text is null ? null : JsonElement.Parse(text);
 
     private static string HealthOf(JsonElement? status) => status?.GetProperty("health") is not { } health
         ? "unknown"

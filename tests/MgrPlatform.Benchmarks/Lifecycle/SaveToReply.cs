@@ -2,6 +2,7 @@ using System.Diagnostics;
 using MgrPlatform.Benchmarks.Commands;
 using MgrPlatform.Benchmarks.Measuring;
 using MgrPlatform.TestKit.Processes;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Benchmarks.Lifecycle;
 
@@ -107,7 +108,7 @@ internal sealed class SaveToReply : IBenchmark
                 await Task.Delay(TypingTime);
                 await File.WriteAllTextAsync(source, code.Replace(Marker, $"{Marker}{save}", StringComparison.Ordinal));
                 var started = Stopwatch.GetTimestamp();
-                while (await Task.WhenAny(replied, Task.Delay(PollInterval)) != replied)
+                while (!await replied.CompletesWithinAsync(PollInterval))
                 {
                     await process.StandardInput.WriteAsync(request);
                 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using MgrPlatform.Benchmarks.Ceph;
 using MgrPlatform.Benchmarks.Measuring;
 using MgrPlatform.TestKit.Processes;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Benchmarks.Scale;
 
@@ -47,7 +48,7 @@ internal sealed class SidecarLoad : IBenchmark
         await using var sidecar = await DevPrompt.StartAsync(new ProcessStartInfo(Tool.Mgrp, arguments), CancellationToken.None);
         await Tool.RunAsync(Tool.Mgrp, ["ceph", "--dir", directory, "mgr", "module", "enable", "stats_py"]);
         var reporting = ReportAsync();
-        while (await Task.WhenAny(reporting, Task.Delay(TimeSpan.FromSeconds(2))) != reporting)
+        while (!await reporting.CompletesWithinAsync(TimeSpan.FromSeconds(2)))
         {
             await Tool.RunAsync(Tool.Mgrp, ["ceph", "--dir", directory, "count", "pgs"]);
         }

@@ -94,7 +94,7 @@ public sealed class ReplyFormatTests
     private static string Render(string option, string reply)
     {
         var format = ReplyFormat.Parse(option, TemplateReply.Render);
-        var json = JsonDocument.Parse(reply).RootElement;
+        var json = JsonElement.Parse(reply);
         return format.Rendering == ReplyRendering.Yaml ? YamlReply.Render(json) : TemplateReply.Render(format.Template, json);
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Json.Schema;
 
@@ -8,14 +9,14 @@ internal sealed class SchemaFile
 {
     private readonly Lock _lock = new();
     private readonly EvaluationOptions _options = new() { OutputFormat = OutputFormat.Hierarchical };
+    private readonly BuildOptions _build = new() { SchemaRegistry = new() };
     private readonly Dictionary<string, JsonSchema> _references = [];
     private readonly JsonSchema _schema;
 
     private SchemaFile(JsonObject root)
     {
         Definitions = [.. root["$defs"]!.AsObject().Select(static definition => definition.Key)];
-        _schema = JsonSchema.FromText(root.ToJsonString());
-        _options.SchemaRegistry.Register(_schema);
+        _schema = JsonSchema.FromText(root.ToJsonString(), _build);
     }
 
     /// <summary>As it is published, which allows the members of later versions.</summary>
@@ -60,15 +61,19 @@ internal sealed class SchemaFile
     private static IEnumerable<string> Errors(EvaluationResults result) => result.IsValid ? [] :
     [
         .. result.Errors?.Select(error => $"{result.InstanceLocation}: {error.Key} {error.Value}") ?? [],
-        .. result.Details.SelectMany(Errors),
+        .. result.Details?.SelectMany(Errors) ?? [],
     ];
 
     private string? Check(string pointer, JsonNode? value)
     {
         lock (_lock)
         {
-            _references.TryAdd(pointer, new JsonSchemaBuilder().Ref($"{_schema.BaseUri}#{pointer}"));
-            var result = _references[pointer].Evaluate(value, _options);
+            if (!_references.TryGetValue(pointer, out var reference))
+            {
+                _references[pointer] = reference = new JsonSchemaBuilder().Ref($"{_schema.BaseUri}#{pointer}").Build(_build);
+            }
+
+            var result = reference.Evaluate(JsonSerializer.SerializeToElement(value), _options);
             return result.IsValid ? null : $"#{pointer}: {string.Join("; ", Errors(result))}";
         }
     }

@@ -106,5 +106,5 @@ public sealed class Siege : IAsyncLifetime
     }
 
     private static async Task<long> EpochAsync(QuorumClient client) =>
-        JsonDocument.Parse(await client.DoAsync("quorum_status")).RootElement.GetProperty("election_epoch").GetInt64();
+        JsonElement.Parse(await client.DoAsync("quorum_status")).GetProperty("election_epoch").GetInt64();
 }

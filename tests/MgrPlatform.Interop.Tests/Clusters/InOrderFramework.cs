@@ -30,7 +30,7 @@ public sealed class InOrderFramework : XunitTestFramework
     {
         protected override async ValueTask<RunSummary> RunTestCollections(XunitTestAssemblyRunnerContext ctxt, Exception? exception)
         {
-            if (exception is not null || ctxt.DisableParallelization)
+            if (exception is not null || ctxt.ParallelMode == ParallelMode.None)
             {
                 return await base.RunTestCollections(ctxt, exception);
             }

@@ -141,7 +141,7 @@ public sealed class ClusterPair(int monitors) : IAsyncDisposable
 
     private static bool IsWhole(string status)
     {
-        var json = JsonDocument.Parse(status).RootElement;
+        var json = JsonElement.Parse(status);
         return json.GetProperty("health").GetProperty("status").GetString() == "HEALTH_OK"
             && json.GetProperty("progress_events").EnumerateObject().MoveNext() is false
             && json.GetProperty("fsmap").GetProperty("by_rank").EnumerateArray()
@@ -151,5 +151,5 @@ public sealed class ClusterPair(int monitors) : IAsyncDisposable
     }
 
     private static int Pgs(string status) =>
-        JsonDocument.Parse(status).RootElement.GetProperty("pgmap").GetProperty("num_pgs").GetInt32();
+        JsonElement.Parse(status).GetProperty("pgmap").GetProperty("num_pgs").GetInt32();
 }

@@ -184,7 +184,7 @@ public abstract class CommandTests(int monitors, ClusterPair clusters)
         element = default;
         try
         {
-            element = JsonDocument.Parse(text).RootElement;
+            element = JsonElement.Parse(text);
             return element.ValueKind is JsonValueKind.Object or JsonValueKind.Array;
         }
         catch (JsonException)

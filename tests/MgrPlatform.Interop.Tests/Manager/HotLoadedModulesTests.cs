@@ -89,7 +89,7 @@ public sealed class HotLoadedModulesTests
 
         var script = await CephRun.RunAsync(new("/usr/bin/python3", ["-c", Caller, conf]), default, Token);
         Assert.True(script.ExitCode == 0, script.Everything);
-        var replies = JsonDocument.Parse(script.Text).RootElement.EnumerateArray()
+        var replies = JsonElement.Parse(script.Text).EnumerateArray()
             .Select(static reply => (Code: reply[0].GetInt32(), Output: reply[1].GetString()!, Status: reply[2].GetString()!))
             .ToArray();
         string[] greetings = ["v1 hello world", "v1 hello world", "v1 hello Ada", "v1 hello Ada"];

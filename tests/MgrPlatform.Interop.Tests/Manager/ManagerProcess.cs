@@ -55,7 +55,7 @@ internal sealed class ManagerProcess : IAsyncDisposable
         {
             await Eventually.SeeAsync(
                 () => _cluster.AskAsync("mgr dump -f json", cancellationToken),
-                map => isRight(JsonDocument.Parse(map).RootElement),
+                map => isRight(JsonElement.Parse(map)),
                 $"mgr.{Name} {what}",
                 cancellationToken);
         }

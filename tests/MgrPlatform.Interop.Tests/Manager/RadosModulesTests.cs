@@ -43,11 +43,11 @@ public sealed class RadosModulesTests
     }
 
     private static string? Name(string subvolumes) =>
-        Assert.Single(JsonDocument.Parse(subvolumes).RootElement.EnumerateArray().ToList()).GetProperty("name").GetString();
+        Assert.Single(JsonElement.Parse(subvolumes).EnumerateArray().ToList()).GetProperty("name").GetString();
 
     private static List<(string Name, string Address)> Clients(string map) =>
     [
-        .. JsonDocument.Parse(map).RootElement.GetProperty("active_clients").EnumerateArray().Select(static client =>
+        .. JsonElement.Parse(map).GetProperty("active_clients").EnumerateArray().Select(static client =>
         {
             var address = client.GetProperty("addrvec")[0];
             return (

@@ -212,14 +212,14 @@ public sealed class TakeoverTests
         () => cluster.AskAsync("mgr dump -f json", Token),
         map =>
         {
-            var json = JsonDocument.Parse(map).RootElement;
+            var json = JsonElement.Parse(map);
             return json.GetProperty("active_name").GetString() == active && json.GetProperty("available").GetBoolean()
                 && json.GetProperty("standbys").EnumerateArray().Any(found => found.GetProperty("name").GetString() == standby);
         },
         $"{active} is active and {standby} stands by",
         Token);
 
-    private static long Gid(string map) => JsonDocument.Parse(map).RootElement.GetProperty("active_gid").GetInt64();
+    private static long Gid(string map) => JsonElement.Parse(map).GetProperty("active_gid").GetInt64();
 
     /// <summary>How many groups there are in which state.</summary>
     private static string Pgs(string status)

@@ -47,7 +47,7 @@ public sealed class CephsMonitorsTests
     }
 
     private static async Task<JsonElement> QuorumAsync(RealCluster cluster) =>
-        JsonDocument.Parse(await cluster.AskAsync("quorum_status -f json", Token)).RootElement;
+        JsonElement.Parse(await cluster.AskAsync("quorum_status -f json", Token));
 
     private static Task<CephRun> RunAsync(string[] words) =>
         CephRun.RunAsync(MgrpProgram.StartInfo(Assembly, words), default, Token);

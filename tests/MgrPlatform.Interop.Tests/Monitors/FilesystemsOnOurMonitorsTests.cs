@@ -57,7 +57,7 @@ public sealed class FilesystemsOnOurMonitorsTests
         var client = cluster.StartPython(Client);
         Assert.Equal("ObjectNotFound\nTrue\n", await cluster.OutputOfAsync(client));
         await cluster.UntilAsync(
-            static text => JsonDocument.Parse(text).RootElement.EnumerateArray().Any(static tree =>
+            static text => JsonElement.Parse(text).EnumerateArray().Any(static tree =>
                 tree.GetProperty("dir").GetProperty("path").GetString() == "/pinned" && tree.GetProperty("auth_first").GetInt32() == 1),
             "rank 1 has the pinned directory", "tell", "mds.n", "get", "subtrees");
 

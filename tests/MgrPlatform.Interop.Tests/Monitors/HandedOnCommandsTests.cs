@@ -68,6 +68,6 @@ public sealed class HandedOnCommandsTests
             new object[] { "osd reweight-by-utilization", -13 },
             new object[] { "no such words", -22 },
         ];
-        Assert.Equal(JsonSerializer.Serialize(expected), JsonSerializer.Serialize(JsonDocument.Parse(told).RootElement));
+        Assert.Equal(JsonSerializer.Serialize(expected), JsonSerializer.Serialize(JsonElement.Parse(told)));
     }
 }

@@ -63,7 +63,7 @@ public sealed class ManagersOnOurMonitorsTests
         await File.WriteAllTextAsync(stop, "", Token);
 
         var told = await cluster.OutputOfAsync(caller);
-        Assert.Empty(JsonDocument.Parse(told).RootElement.GetProperty("errors").EnumerateArray());
+        Assert.Empty(JsonElement.Parse(told).GetProperty("errors").EnumerateArray());
     }
 
     private static async Task HotLoadAsync(RealCluster cluster)

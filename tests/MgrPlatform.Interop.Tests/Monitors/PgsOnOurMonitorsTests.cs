@@ -65,7 +65,7 @@ public sealed class PgsOnOurMonitorsTests
         var later = await cluster.MakeOsdAsync(2, thirdOsd);
         await cluster.StartMgrpManagerAsync("x");
         await cluster.UntilAsync(
-            static text => JsonDocument.Parse(text).RootElement.GetProperty("num_up_osds").GetInt32() == 3, "3 OSDs are up",
+            static text => JsonElement.Parse(text).GetProperty("num_up_osds").GetInt32() == 3, "3 OSDs are up",
             "osd", "stat", "-f", "json");
 
         await cluster.AskAsync("osd", "pool", "create", "p", $"{groups}", "--autoscale-mode", "off");
@@ -94,5 +94,5 @@ public sealed class PgsOnOurMonitorsTests
         Assert.False(later.HasExited, cluster.Log);
     }
 
-    private static int PgCountOf(string reply) => JsonDocument.Parse(reply).RootElement.GetProperty("pg_num").GetInt32();
+    private static int PgCountOf(string reply) => JsonElement.Parse(reply).GetProperty("pg_num").GetInt32();
 }

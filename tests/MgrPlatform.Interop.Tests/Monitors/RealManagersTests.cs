@@ -79,7 +79,7 @@ public sealed class RealManagersTests
 
         await File.WriteAllTextAsync(stop, "", Token);
         var told = await cluster.OutputOfAsync(caller);
-        Assert.Empty(JsonDocument.Parse(told).RootElement.GetProperty("errors").EnumerateArray());
+        Assert.Empty(JsonElement.Parse(told).GetProperty("errors").EnumerateArray());
         Assert.Equal(before, await ManagersAsync(cluster));
         Assert.All(await cluster.ManagerMapsSinceAsync(epoch), map =>
         {

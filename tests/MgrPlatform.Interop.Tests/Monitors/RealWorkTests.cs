@@ -83,7 +83,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
         await File.WriteAllTextAsync(stop, "", Token);
         var told = await cluster.OutputOfAsync(work);
         output.WriteLine(told);
-        var json = JsonDocument.Parse(told).RootElement;
+        var json = JsonElement.Parse(told);
         Assert.Empty(json.GetProperty("wrong").EnumerateArray().Select(static line => line.GetString()));
         Assert.All(json.GetProperty("rounds").EnumerateObject(), static worker => Assert.True(worker.Value.GetInt32() > 0, worker.Name));
         Assert.All(osds, static osd => Assert.False(osd.HasExited));
@@ -188,7 +188,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
     private static Task UntilWholeAsync(RealCluster cluster, int osds = Osds) => cluster.UntilAsync(
         text =>
         {
-            var status = JsonDocument.Parse(text).RootElement;
+            var status = JsonElement.Parse(text);
             var groups = status.GetProperty("pgmap").GetProperty("pgs_by_state").EnumerateArray().ToList();
             return status.GetProperty("osdmap").GetProperty("num_up_osds").GetInt32() == osds && groups.Count > 0
                 && groups.All(static state =>

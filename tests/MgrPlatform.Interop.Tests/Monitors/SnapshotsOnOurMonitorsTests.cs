@@ -112,7 +112,7 @@ public sealed class SnapshotsOnOurMonitorsTests
     private static int Objects(string df) => Root(df).GetProperty("pools").EnumerateArray()
         .Single(static pool => pool.GetProperty("name").GetString() == "data").GetProperty("stats").GetProperty("objects").GetInt32();
 
-    private static JsonElement Root(string json) => JsonDocument.Parse(json).RootElement;
+    private static JsonElement Root(string json) => JsonElement.Parse(json);
 
     private static int Number(string json, string property) => Root(json).GetProperty(property).GetInt32();
 }

@@ -86,7 +86,7 @@ public sealed class StorageOnOurMonitorsTests
     }
 
     private static Task UntilUpAsync(RealCluster cluster, int count) => cluster.UntilAsync(
-        text => JsonDocument.Parse(text).RootElement.GetProperty("num_up_osds").GetInt32() == count,
+        text => JsonElement.Parse(text).GetProperty("num_up_osds").GetInt32() == count,
         $"{count} OSDs are up",
         "osd",
         "stat",

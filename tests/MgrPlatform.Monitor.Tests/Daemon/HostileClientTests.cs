@@ -73,7 +73,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
         var random = new Random(seed);
         SortedDictionary<string, string> failures = new(StringComparer.Ordinal);
         var (cluster, client) = Inhabited();
-        var commands = JsonDocument.Parse(client.Run("get_command_descriptions").Output).RootElement.EnumerateObject()
+        var commands = JsonElement.Parse(client.Run("get_command_descriptions").Output).EnumerateObject()
             .Select(static command => command.Value.GetProperty("sig")).ToList();
         Assert.True(commands.Count > 100);
         for (var i = 0; i < commands.Count * (Setting("MGRP_HOSTILE_ROUNDS") ?? CommandRounds); i++)

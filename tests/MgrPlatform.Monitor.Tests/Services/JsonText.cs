@@ -19,7 +19,7 @@ internal static class JsonText
             write(json);
         }
 
-        return JsonDocument.Parse(output.WrittenMemory).RootElement;
+        return JsonElement.Parse(output.WrittenSpan);
     }
 
     /// <summary>One line a value, with its path: a difference shows where it is.</summary>

@@ -79,7 +79,7 @@ internal sealed class Moment
 
     public string Text(string file) => File.ReadAllText(Path.Combine(_folder, file));
 
-    public JsonElement Json(string file) => JsonDocument.Parse(Text(file)).RootElement;
+    public JsonElement Json(string file) => JsonElement.Parse(Text(file));
 
     private T Read<T>(string file)
         where T : IWireType<T> =>

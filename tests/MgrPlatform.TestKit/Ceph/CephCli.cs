@@ -89,7 +89,7 @@ public sealed class CephCli
     {
         while (await _server.StandardOutput.ReadLineAsync() is { } line)
         {
-            var reply = JsonDocument.Parse(line).RootElement;
+            var reply = JsonElement.Parse(line);
             if (_calls.TryRemove(reply.GetProperty("id").GetInt32(), out var call))
             {
                 call.SetResult(new CephRun(

@@ -299,7 +299,7 @@ public sealed partial class RealCluster : IAsyncDisposable
 
     private bool IsClean(string status)
     {
-        var json = JsonDocument.Parse(status).RootElement;
+        var json = JsonElement.Parse(status);
         if (json.GetProperty("quorum").GetArrayLength() != Plan.Monitors)
         {
             return false;

@@ -5,7 +5,7 @@ namespace MgrPlatform.Wire.Tests.Cephx;
 
 public sealed class Rfc8009CipherTests
 {
-    private static readonly JsonElement Root = JsonDocument.Parse(Vectors.Text("rfc8009.json")).RootElement;
+    private static readonly JsonElement Root = JsonElement.Parse(Vectors.Text("rfc8009.json"));
 
     private static readonly byte[] Key = Hex(Root, "base_key");
 

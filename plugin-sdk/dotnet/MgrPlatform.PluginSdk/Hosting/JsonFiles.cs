@@ -32,7 +32,7 @@ internal static class JsonFiles
     {
         if (text.Length < IdleMemory.LargeBytes)
         {
-            return JsonDocument.Parse(text).RootElement;
+            return JsonElement.Parse(text);
         }
 
         IdleMemory.Watch(text);
@@ -90,7 +90,7 @@ internal static class JsonFiles
         {
             try
             {
-                root = JsonDocument.Parse(text).RootElement;
+                root = JsonElement.Parse(text);
             }
             catch (Exception error)
             {

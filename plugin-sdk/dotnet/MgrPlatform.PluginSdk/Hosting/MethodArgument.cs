@@ -114,7 +114,7 @@ internal sealed class MethodArgument
 
         if (_valueType == typeof(JsonElement))
         {
-            return JsonDocument.Parse(given.ToJsonString()).RootElement;
+            return JsonElement.Parse(given.ToJsonString());
         }
 
         return _itemType is null ? Scalar(given) : List(given, _itemType);

@@ -12,6 +12,7 @@ using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 
@@ -259,10 +260,10 @@ internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles 
     private async Task WatchAsync(Socket socket)
     {
         await Task.WhenAny(_connection!.Ended, _process?.Exited ?? _connection.Ended);
-        await Task.WhenAny(_process?.Exited ?? Task.CompletedTask, Task.Delay(LeaveTime));
+        await (_process?.Exited ?? Task.CompletedTask).CompletesWithinAsync(LeaveTime);
         if (_process is OwnProcess { Exited.IsCompleted: false, IsDead: true })
         {
-            await Task.WhenAny(_process.Exited, Task.Delay(CatchUpTimeout));
+            await _process.Exited.CompletesWithinAsync(CatchUpTimeout);
         }
 
         var exit = _process?.Exited is { IsCompleted: true } exited ? await exited : "it closed its connection";
@@ -277,7 +278,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles 
     /// <summary>What the runner sent just before it exited may still be unread, such as its state for a reload.</summary>
     private async Task ReadRestAsync(Socket socket)
     {
-        if (await Task.WhenAny(_connection!.Ended, Task.Delay(LeaveTime)) == _connection.Ended)
+        if (await _connection!.Ended.CompletesWithinAsync(LeaveTime))
         {
             return;
         }
@@ -291,11 +292,11 @@ internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles 
             // The socket is already disconnected, which the reader also detects.
         }
 
-        await Task.WhenAny(_connection.Ended, Task.Delay(CatchUpTimeout));
+        await _connection.Ended.CompletesWithinAsync(CatchUpTimeout);
     }
 
     /// <summary>Waits only briefly for the remaining output, because a grandchild may keep the pipes open.</summary>
-    private Task<Task> WaitForOutputAsync() => Task.WhenAny(_process?.Drained ?? Task.CompletedTask, Task.Delay(LeaveTime));
+    private Task<bool> WaitForOutputAsync() => (_process?.Drained ?? Task.CompletedTask).CompletesWithinAsync(LeaveTime);
 
     private static string Suffix(string reason) => reason.Length == 0 ? "" : $": {reason}";
 }

@@ -7,6 +7,7 @@ using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Processes;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 
@@ -87,7 +88,7 @@ internal sealed class Launcher : IAsyncDisposable
         _orders.Writer.TryComplete();
         await ChildFamily.EndMarkedAsync(_mark, Id);
         OrphanReaper.Remove(Id);
-        await Task.WhenAny(pipes, Task.Delay(TimeSpan.FromMilliseconds(200)));
+        await pipes.CompletesWithinAsync(TimeSpan.FromMilliseconds(200));
         return how + errors.LastOutput;
     }
 

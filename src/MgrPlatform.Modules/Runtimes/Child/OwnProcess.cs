@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Processes;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 
@@ -118,13 +119,13 @@ internal sealed class OwnProcess : IRunProcess
     public async ValueTask DisposeAsync()
     {
         Kill();
-        await Task.WhenAny(Exited, Task.Delay(LeaveTime));
+        await Exited.CompletesWithinAsync(LeaveTime);
         _family.Kill();
         await ChildFamily.EndMarkedAsync(_launch.Environment[ChildFamily.Mark], _id);
         ModuleProcesses.Remove(_family);
         _family.Dispose();
         OrphanReaper.Remove(_id);
-        await Task.WhenAny(Drained, Task.Delay(LeaveTime));
+        await Drained.CompletesWithinAsync(LeaveTime);
         Array.ForEach(_pipes, static pipe => pipe.Dispose());
     }
 

@@ -1,6 +1,7 @@
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Script;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Runtimes.JavaScript;
 
@@ -19,7 +20,7 @@ internal sealed class HostedScript(RunLaunch launch, ModuleHostOptions options, 
     public async ValueTask DisposeAsync()
     {
         Kill();
-        if (await Task.WhenAny(_run.Ended, Task.Delay(options.AbortTimeout)) != _run.Ended)
+        if (!await _run.Ended.CompletesWithinAsync(options.AbortTimeout))
         {
             reportLeak($"module '{launch.Start.Plugin.Name}', run {launch.Start.Run}: its thread cannot be stopped and is still running");
         }

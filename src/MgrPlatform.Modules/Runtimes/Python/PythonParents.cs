@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Runtimes.Confined;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.Python;
@@ -51,7 +52,8 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
         });
 
         // Must not be cancelled: the pipes' descriptor numbers must stay valid until the parent has opened them.
-        if (await Task.WhenAny(forked.Task, parent.Ended, Task.Delay(WaitTimeout)) != forked.Task)
+        await Task.WhenAny(forked.Task, parent.Ended).CompletesWithinAsync(WaitTimeout);
+        if (!forked.Task.IsCompleted)
         {
             await parent.DisposeAsync();
         }

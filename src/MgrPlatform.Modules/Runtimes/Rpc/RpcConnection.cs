@@ -8,6 +8,7 @@ using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Runner;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Runtimes.Rpc;
 
@@ -161,7 +162,7 @@ public sealed class RpcConnection : IAsyncDisposable
         }
         catch (Exception error) when (error is IOException or OperationCanceledException or ObjectDisposedException)
         {
-            await Task.WhenAny(Ended, Task.Delay(FinalWriteTimeout)); // The reader first takes what the other side sent before it closed.
+            await Ended.CompletesWithinAsync(FinalWriteTimeout); // The reader first takes what the other side sent before it closed.
             End("");
         }
     }
@@ -238,7 +239,7 @@ public sealed class RpcConnection : IAsyncDisposable
         _lastWord = reason;
         SendError(null, ParseError, "this is not JSON", -22, null);
         _outbox.Complete();
-        await Task.WhenAny(_writing, Task.Delay(FinalWriteTimeout, _ended.Token));
+        await _writing.CompletesWithinAsync(FinalWriteTimeout, cancellationToken: _ended.Token);
         End(reason);
     }
 

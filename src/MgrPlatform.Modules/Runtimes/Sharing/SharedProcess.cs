@@ -3,6 +3,7 @@ using MgrPlatform.Linux;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Runtimes.Sharing;
 
@@ -137,7 +138,7 @@ internal sealed class SharedProcess
 
     private async Task WatchAsync(Action<string[], string> broken)
     {
-        while (await Task.WhenAny(Launcher.Ended, Task.Delay(_env.Options.AccountInterval)) != Launcher.Ended)
+        while (!await Launcher.Ended.CompletesWithinAsync(_env.Options.AccountInterval))
         {
             lock (_lock)
             {

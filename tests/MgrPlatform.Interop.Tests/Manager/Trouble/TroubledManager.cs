@@ -72,7 +72,7 @@ internal sealed class TroubledManager : IAsyncDisposable
     /// <summary>Cuts it off from all monitors, and from nobody else.</summary>
     public async Task CutOffAsync(CancellationToken cancellationToken)
     {
-        var map = JsonDocument.Parse(await _cluster.AskAsync("mon dump -f json", cancellationToken)).RootElement;
+        var map = JsonElement.Parse(await _cluster.AskAsync("mon dump -f json", cancellationToken));
         Network.Cut(map.GetProperty("mons").EnumerateArray()
             .SelectMany(static monitor => monitor.GetProperty("public_addrs").GetProperty("addrvec").EnumerateArray())
             .Select(static address => int.Parse(address.GetProperty("addr").GetString()!.Split(':')[^1], CultureInfo.InvariantCulture))

@@ -25,7 +25,7 @@ public sealed class WholeCrushMapTests
         get
         {
             var dump = _client.Run(new { prefix = "osd dump", format = "json" }).Output;
-            return System.Text.Json.JsonDocument.Parse(dump).RootElement.GetProperty("crush_version").GetInt32();
+            return System.Text.Json.JsonElement.Parse(dump).GetProperty("crush_version").GetInt32();
         }
     }
 
