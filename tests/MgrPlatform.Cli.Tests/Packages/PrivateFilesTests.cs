@@ -1,7 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using MgrPlatform.Cli.Tests.Snapshots;
 using MgrPlatform.Modules.Storage;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Packages;
 

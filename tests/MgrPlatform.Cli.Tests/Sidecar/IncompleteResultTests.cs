@@ -1,4 +1,3 @@
-using MgrPlatform.Cli.Tests.Snapshots;
 using MgrPlatform.DevHost;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;

@@ -1,6 +1,6 @@
 using MgrPlatform.Cli.Sidecar;
-using MgrPlatform.Cli.Tests.Snapshots;
 using MgrPlatform.Snapshots;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Sidecar;
 

@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using MgrPlatform.Cli.Sidecar;
-using MgrPlatform.Cli.Tests.Snapshots;
 using MgrPlatform.Commands;
+using MgrPlatform.TestKit;
 using Microsoft.Extensions.Logging.Abstractions;
 using ProcessRun = MgrPlatform.TestKit.Processes.ToolRun;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using MgrPlatform.Snapshots;
+using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Mgr;

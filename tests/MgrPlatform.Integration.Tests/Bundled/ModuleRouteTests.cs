@@ -44,7 +44,7 @@ public sealed class ModuleRouteTests
     [Trait("matrix", "full")]
     public async Task A_route_that_is_polled_through_twenty_upgrades_fails_no_request()
     {
-        await using var cluster = await TestCluster.StartAsync();
+        await using var cluster = await InProcessCluster.StartAsync();
         await cluster.AskAsync("config set mgr mgr/prometheus/server_port 0 --force");
         await cluster.AskAsync("config set mgr mgr/prometheus/server_addr 127.0.0.1 --force");
         await cluster.EnableAsync("prometheus");
@@ -82,7 +82,7 @@ public sealed class ModuleRouteTests
     [Trait("matrix", "full")]
     public async Task Many_large_responses_that_nobody_reads_do_not_bring_rest_down()
     {
-        await using var cluster = await TestCluster.StartAsync();
+        await using var cluster = await InProcessCluster.StartAsync();
         await DeployAsync(cluster, 0, "install");
         var services = JsonNode.Parse((await cluster.UntilTextAsync("mgr services", "\"rest\"")).OutputText)!;
         using var client = await ClientAsync(cluster, new Uri($"{services["rest"]}api/v2/module/echo/routes/"));
@@ -120,7 +120,7 @@ public sealed class ModuleRouteTests
         return versions;
     }
 
-    private static async Task DeployAsync(TestCluster cluster, int version, params string[] command)
+    private static async Task DeployAsync(InProcessCluster cluster, int version, params string[] command)
     {
         var manifest = $$"""{"name": "echo", "version": "1.0.{{version}}", "language": "python", "sandbox": {} }""";
         TestModuleHost.WriteFile(cluster.Folder, "echo", "plugin.json", manifest);
@@ -131,7 +131,7 @@ public sealed class ModuleRouteTests
         Assert.True(deployed.ExitCode == 0, deployed.Everything);
     }
 
-    private static async Task<HttpClient> ClientAsync(TestCluster cluster, Uri root)
+    private static async Task<HttpClient> ClientAsync(InProcessCluster cluster, Uri root)
     {
         var key = (await cluster.AskAsync("auth_key_create ada")).Trim();
         using var trusted = X509Certificate2.CreateFromPem(await cluster.AskAsync("config-key get mgr/rest/crt"));

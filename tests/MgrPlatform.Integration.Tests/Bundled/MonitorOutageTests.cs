@@ -17,7 +17,7 @@ public sealed class MonitorOutageTests
     public async Task Lost_monitors_show_in_metrics_and_webhooks_until_they_return()
     {
         await using var listener = await PostListener.StartAsync();
-        await using var cluster = await TestCluster.StartAsync(static options =>
+        await using var cluster = await InProcessCluster.StartAsync(static options =>
             options with { HasBundledModules = false, PluginPaths = [Bundled("prometheus"), Bundled("webhook")] });
         await cluster.PresetOptionAsync("prometheus", "server_port", "0");
         await cluster.PresetOptionAsync("prometheus", "server_addr", "127.0.0.1");

@@ -30,7 +30,8 @@ public sealed class PreviewTests
     [InlineData("osd set noscrub", "warning", 0)]
     public async Task A_script_chooses_which_results_fail(string script, string failOn, int errno)
     {
-        await using var cluster = await TestCluster.StartAsync(static options => options with { IsHeld = false, Osds = 24, Pgs = 256 });
+        await using var cluster = await InProcessCluster.StartAsync(
+            static options => options with { IsHeld = false, Osds = 24, Pgs = 256 });
         await cluster.EnableAsync("preview");
         await cluster.UntilTextAsync("preview osd set noout", "Verdict: safe");
 
@@ -43,7 +44,7 @@ public sealed class PreviewTests
     [Trait("matrix", "full")]
     public async Task A_preview_changes_nothing_and_is_the_same_after_a_failover()
     {
-        await using var cluster = await TestCluster.StartAsync(
+        await using var cluster = await InProcessCluster.StartAsync(
             static options => options with { IsHeld = false, Managers = 2, Osds = 24, Pgs = 256 });
         await cluster.EnableAsync("preview");
         var tree = await cluster.AskAsync("osd tree");
@@ -68,7 +69,8 @@ public sealed class PreviewTests
     public async Task A_manager_and_a_sidecar_give_the_same_preview_after_a_reload_and_a_monitor_outage()
     {
         var token = TestContext.Current.CancellationToken;
-        await using var cluster = await TestCluster.StartAsync(static options => options with { IsHeld = false, Osds = 24, Pgs = 256 });
+        await using var cluster = await InProcessCluster.StartAsync(
+            static options => options with { IsHeld = false, Osds = 24, Pgs = 256 });
         var start = Mgrp.StartInfo(cluster.Folder, "sidecar", "--dir", "side", "-c", cluster.Dev.Directory.Conf);
         await using var sidecar = await DevPrompt.StartAsync(start, token);
         await cluster.EnableAsync("preview");
@@ -98,7 +100,7 @@ public sealed class PreviewTests
             token);
     }
 
-    private static async Task<int> ShardsMovedAsync(TestCluster cluster)
+    private static async Task<int> ShardsMovedAsync(InProcessCluster cluster)
     {
         var reply = await cluster.UntilAsync(
             "preview osd out 3 --format json", static result => result.OutputText.StartsWith('{'), "preview responds");

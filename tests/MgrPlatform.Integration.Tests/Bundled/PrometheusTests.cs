@@ -14,7 +14,7 @@ public sealed class PrometheusTests
     [Fact]
     public async Task The_module_exports_cluster_changes_in_both_formats_and_reports_a_listen_failure()
     {
-        await using var cluster = await TestCluster.StartAsync(static options =>
+        await using var cluster = await InProcessCluster.StartAsync(static options =>
             options with { HasBundledModules = false, PluginPaths = [Path.Combine(AppContext.BaseDirectory, "plugins", "prometheus")] });
         await cluster.PresetOptionAsync("prometheus", "server_port", "0");
         await cluster.PresetOptionAsync("prometheus", "server_addr", "192.0.2.1");
@@ -61,7 +61,7 @@ public sealed class PrometheusTests
     }
 
     /// <summary>cephadm 18.2 makes Prometheus trust the CA that it finds under the module's key.</summary>
-    private static async Task AssertSecureStackGetsTlsAsync(TestCluster cluster)
+    private static async Task AssertSecureStackGetsTlsAsync(InProcessCluster cluster)
     {
         await cluster.AskAsync("config set mgr mgr/cephadm/secure_monitoring_stack true --force");
         var services = JsonNode.Parse((await cluster.UntilTextAsync("mgr services", "https://127")).OutputText)!;

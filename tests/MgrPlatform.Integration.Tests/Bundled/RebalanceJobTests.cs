@@ -14,7 +14,7 @@ public sealed class RebalanceJobTests
     [Fact]
     public async Task A_drain_marks_its_osd_in_the_cluster_and_can_be_undone()
     {
-        await using var cluster = await TestCluster.StartAsync(
+        await using var cluster = await InProcessCluster.StartAsync(
             static options => options with { IsHeld = false, Osds = 12, Pgs = 128, BackfillSpeed = double.PositiveInfinity });
         await cluster.PresetOptionAsync("rebalance", "interval", "1");
         await cluster.PresetOptionAsync("rebalance", "max_backfills", "100");
@@ -220,10 +220,11 @@ public sealed class RebalanceJobTests
             Token);
     }
 
-    private static Task<TestCluster> StartClusterAsync() =>
-        TestCluster.StartAsync(static options => options with { Managers = 2, IsHeld = false, Osds = 24, Pgs = 256, BackfillSpeed = 0 });
+    private static Task<InProcessCluster> StartClusterAsync() =>
+        InProcessCluster.StartAsync(
+            static options => options with { Managers = 2, IsHeld = false, Osds = 24, Pgs = 256, BackfillSpeed = 0 });
 
-    private static async Task<TestCluster> StartWithModuleAsync()
+    private static async Task<InProcessCluster> StartWithModuleAsync()
     {
         var cluster = await StartClusterAsync();
         await cluster.PresetOptionAsync("rebalance", "interval", "1");
@@ -231,17 +232,17 @@ public sealed class RebalanceJobTests
         return cluster;
     }
 
-    private static async Task FinishBackfillAsync(TestCluster cluster) =>
+    private static async Task FinishBackfillAsync(InProcessCluster cluster) =>
         await ((ReplicaStorage)cluster.Dev.Storage).Fleet.SetBackfillSpeedAsync(double.PositiveInfinity);
 
-    private static async Task AssertRefusedAsync(TestCluster cluster, string command, string reason)
+    private static async Task AssertRefusedAsync(InProcessCluster cluster, string command, string reason)
     {
         var result = await cluster.SayAsync($"rebalance {command}");
         Assert.True(!result.IsSuccess && result.Status.Contains(reason, StringComparison.Ordinal), $"{command}: {result.Status}");
     }
 
     /// <summary>Waits until the drain has planned again and could have started further moves.</summary>
-    private static async Task AssertStillTwoMovesAsync(TestCluster cluster)
+    private static async Task AssertStillTwoMovesAsync(InProcessCluster cluster)
     {
         var before = await CountStepsAsync();
         await Eventually.SeeAsync(CountStepsAsync, steps => steps > before + 2, "the drain continues", Token);
@@ -252,10 +253,10 @@ public sealed class RebalanceJobTests
             (int)JsonNode.Parse((await cluster.UntilTextAsync("module job show rebalance drain", "steps")).OutputText)!["steps"]!;
     }
 
-    private static async Task<int> CountUpmapsAsync(TestCluster cluster) =>
+    private static async Task<int> CountUpmapsAsync(InProcessCluster cluster) =>
         (await cluster.JsonAsync("osd dump"))["pg_upmap_items"]!.AsArray().Count;
 
-    private static async Task<int> CountPgsOfFirstOsdAsync(TestCluster cluster)
+    private static async Task<int> CountPgsOfFirstOsdAsync(InProcessCluster cluster)
     {
         var pgs = (await cluster.JsonAsync("pg dump pgs_brief"))["pg_stats"]!.AsArray();
         return pgs.Count(static pg => pg!["acting"]!.AsArray().GetValues<int>().Contains(0));

@@ -26,7 +26,7 @@ public sealed class RebalancePlanTests
     [Trait("matrix", "full")]
     public async Task The_commands_reach_the_predicted_usage_despite_a_reweight_and_a_weight_set()
     {
-        await using var cluster = await TestCluster.StartAsync(
+        await using var cluster = await InProcessCluster.StartAsync(
             static options => options with { IsHeld = false, Osds = 24, Pgs = 512, BackfillSpeed = double.PositiveInfinity });
         await cluster.AskAsync("osd reweight 1 0.8");
         await cluster.AskAsync("osd crush weight-set create-compat");

@@ -18,7 +18,7 @@ public sealed class RestTests
     [Fact]
     public async Task The_module_serves_HTTPS_only_with_a_key_and_survives_a_reload()
     {
-        await using var cluster = await TestCluster.StartAsync();
+        await using var cluster = await InProcessCluster.StartAsync();
         var address = await MoveToFreePortAsync(cluster);
         Assert.Equal("https", address.Scheme);
         var key = (await cluster.AskAsync("auth_key_create ada")).Trim();
@@ -59,7 +59,7 @@ public sealed class RestTests
     [Trait("matrix", "full")]
     public async Task A_disabled_module_stops_listening_and_its_service_is_removed()
     {
-        await using var cluster = await TestCluster.StartAsync();
+        await using var cluster = await InProcessCluster.StartAsync();
         var address = await MoveToFreePortAsync(cluster);
 
         await cluster.AskAsync("mgr module disable rest");
@@ -69,7 +69,7 @@ public sealed class RestTests
         await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync("/api/v2", TestContext.Current.CancellationToken));
     }
 
-    private static async Task AssertManagerCommandsWorkAsync(TestCluster cluster, Uri address)
+    private static async Task AssertManagerCommandsWorkAsync(InProcessCluster cluster, Uri address)
     {
         var key = (await cluster.AskAsync("auth_key_create guest --read-only")).Trim();
         using var guest = await ClientAsync(cluster, address, key, "guest");
@@ -98,7 +98,7 @@ public sealed class RestTests
         Assert.Equal(HttpStatusCode.OK, nothingDone.StatusCode);
     }
 
-    private static async Task AssertOnlyAdministratorsGrantAccessAsync(TestCluster cluster, HttpClient fullKey)
+    private static async Task AssertOnlyAdministratorsGrantAccessAsync(InProcessCluster cluster, HttpClient fullKey)
     {
         var keyring = Path.Combine(cluster.Folder, "writer.keyring");
         var created = await cluster.MgrpCephAsync(
@@ -114,7 +114,7 @@ public sealed class RestTests
         Assert.Equal(["ada", "bob", "guest"], (await cluster.JsonAsync("auth_key_list")).AsObject().Select(key => key.Key));
     }
 
-    private static async Task<Uri> MoveToFreePortAsync(TestCluster cluster)
+    private static async Task<Uri> MoveToFreePortAsync(InProcessCluster cluster)
     {
         var port = FreePorts.Some(1, FirstPort, PortCount, [])[0];
         await cluster.SetOptionAsync("rest", "server_port", port);
@@ -122,13 +122,13 @@ public sealed class RestTests
     }
 
     /// <summary>The module announces its address after it listens, and after the address of the console.</summary>
-    private static async Task<Uri> UntilServiceAsync(TestCluster cluster, int port) => new(await Eventually.SeeAsync(
+    private static async Task<Uri> UntilServiceAsync(InProcessCluster cluster, int port) => new(await Eventually.SeeAsync(
         async () => $"{(await cluster.JsonAsync("mgr services"))["rest"]}",
         address => address.EndsWith($":{port}/", StringComparison.Ordinal),
         $"the service rest has port {port}",
         TestContext.Current.CancellationToken));
 
-    private static async Task<HttpClient> ClientAsync(TestCluster cluster, Uri address, string key, string name = "ada")
+    private static async Task<HttpClient> ClientAsync(InProcessCluster cluster, Uri address, string key, string name = "ada")
     {
         // Nobody has signed the certificate that was generated: the client trusts just the one in the module's store.
         var trusted = X509Certificate2.CreateFromPem(await cluster.AskAsync("config-key get mgr/rest/crt"));

@@ -11,7 +11,7 @@ public sealed class WebhookTests
     public async Task A_change_of_health_is_posted()
     {
         await using var listener = await PostListener.StartAsync();
-        await using var cluster = await TestCluster.StartAsync();
+        await using var cluster = await InProcessCluster.StartAsync();
         await cluster.AskAsync($"webhook add here {listener.Url} --kind plain --events health");
         await cluster.Dev.Storage.StopAsync("osd.2", TestContext.Current.CancellationToken);
 
@@ -33,7 +33,7 @@ public sealed class WebhookTests
     public async Task A_test_post_reports_the_status_and_works_after_a_reload()
     {
         await using var listener = await PostListener.StartAsync();
-        await using var cluster = await TestCluster.StartAsync();
+        await using var cluster = await InProcessCluster.StartAsync();
         await cluster.AskAsync($"webhook add here {listener.Url}");
 
         Assert.Contains("200", await cluster.AskAsync("webhook test here"), StringComparison.Ordinal);
@@ -49,7 +49,7 @@ public sealed class WebhookTests
     {
         const string Words = """a "quote", <!channel> and {{ 1 }}""";
         await using var listener = await PostListener.StartAsync();
-        await using var cluster = await TestCluster.StartAsync(static options => options with { Node = "/no/node" });
+        await using var cluster = await InProcessCluster.StartAsync(static options => options with { Node = "/no/node" });
         foreach (var kind in (string[])["slack", "teams", "pagerduty", "plain"])
         {
             await cluster.AskAsync($"webhook add {kind} {listener.Url} --kind {kind} --events clog --min_level info", "key");

@@ -65,9 +65,9 @@ public sealed class CephStyleModuleTests
         Assert.Equal("v", (await cluster.AskAsync("config-key get mgr/tentacle_style/k")).TrimEnd('\n'));
     }
 
-    private static async Task<TestCluster> StartAsync(string module)
+    private static async Task<InProcessCluster> StartAsync(string module)
     {
-        var cluster = await TestCluster.StartBareAsync(plugins => TestModules.Copy(module, plugins));
+        var cluster = await InProcessCluster.StartBareAsync(plugins => TestModules.Copy(module, plugins));
         await cluster.EnableAsync(module);
         var info = await cluster.JsonAsync($"module info {module}");
         Assert.StartsWith("unrestricted", info["capabilities"]!.ToString(), StringComparison.Ordinal);

@@ -135,10 +135,10 @@ public sealed class CephsOwnModulesTests
     }
 
     /// <param name="only">This one of them alone; empty for all, of which ten are always on.</param>
-    private static Task<TestCluster> StartAsync(string only = "")
+    private static Task<InProcessCluster> StartAsync(string only = "")
     {
         OfficialCeph.NeedModules();
-        return TestCluster.StartAsync(options => options with
+        return InProcessCluster.StartAsync(options => options with
         {
             Python = OfficialCeph.Python, PluginPaths = [Path.Combine(OfficialCeph.Modules, only)], HasBundledModules = false,
         });

@@ -34,7 +34,7 @@ public sealed class AccountabilityTests
     [Fact]
     public async Task The_mode_and_the_actions_survive_a_failover_and_the_audit_log_names_the_module()
     {
-        await using var cluster = await TestCluster.StartAsync(
+        await using var cluster = await InProcessCluster.StartAsync(
             static options => options with { HasBundledModules = false, Managers = 2 }, Add);
         await cluster.EnableAsync("flagger");
         await cluster.AskAsync("module mode flagger observe");
@@ -61,7 +61,7 @@ public sealed class AccountabilityTests
     [Fact]
     public async Task The_admin_sockets_refuse_a_modules_process_and_the_audit_log_has_each_clients_pid()
     {
-        await using var cluster = await TestCluster.StartBareAsync(Add);
+        await using var cluster = await InProcessCluster.StartBareAsync(Add);
         await cluster.EnableAsync("flagger");
         var sockets = Directory.GetFiles(Path.Combine(cluster.Folder, ".mgrp"), "*.asok", SearchOption.AllDirectories);
         var manager = Assert.Single(sockets, static path => path.EndsWith("/mgr.x.asok", StringComparison.Ordinal));

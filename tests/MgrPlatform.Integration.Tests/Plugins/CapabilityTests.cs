@@ -41,7 +41,7 @@ public sealed class CapabilityTests
     [Fact]
     public async Task A_denied_call_gets_EACCES_is_counted_and_visible()
     {
-        await using var cluster = await TestCluster.StartBareAsync(plugins =>
+        await using var cluster = await InProcessCluster.StartBareAsync(plugins =>
         {
             TestModuleHost.WriteFile(plugins, "prober", "module.py", Prober);
             TestModuleHost.WriteFile(

@@ -25,7 +25,7 @@ public sealed class EndOfTermTests
     [Fact]
     public async Task Shutdown_can_save_state_on_a_reload_and_a_clean_stop_but_not_after_a_failover()
     {
-        await using var cluster = await TestCluster.StartAsync(
+        await using var cluster = await InProcessCluster.StartAsync(
             static options => options with { HasBundledModules = false, Managers = 2 },
             static plugins =>
             {
@@ -51,7 +51,7 @@ public sealed class EndOfTermTests
     [Fact]
     public async Task A_fatal_error_is_in_the_log_file_when_the_manager_fails()
     {
-        await using var cluster = await TestCluster.StartBareAsync();
+        await using var cluster = await InProcessCluster.StartBareAsync();
         var manager = cluster.Dev.Managers.Active!;
         using var handler = manager.Backend!.Subscribe(static _ => throw new InvalidOperationException("injected fault"));
 
@@ -61,7 +61,7 @@ public sealed class EndOfTermTests
         Assert.Matches(@"mgr\.x failed\s+\S+ injected fault", await UntilLoggedAsync(cluster, "mgr.x failed"));
     }
 
-    private static Task<string> UntilLoggedAsync(TestCluster cluster, string text) => Eventually.SeeAsync(
+    private static Task<string> UntilLoggedAsync(InProcessCluster cluster, string text) => Eventually.SeeAsync(
         () => File.ReadAllText(Path.Combine(cluster.Folder, ".mgrp", "mgr.x.log")),
         log => log.Contains(text, StringComparison.Ordinal),
         $"mgr.x logs '{text}'",

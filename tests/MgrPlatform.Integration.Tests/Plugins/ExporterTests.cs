@@ -33,7 +33,7 @@ public sealed class ExporterTests
     [Fact]
     public async Task The_counter_table_OSD_usage_and_meter_expose_the_manager_metrics()
     {
-        await using var cluster = await TestCluster.StartBareAsync();
+        await using var cluster = await InProcessCluster.StartBareAsync();
         cluster.WriteFile("exporter", "module.py", Code);
         await cluster.UntilTextAsync("mgr module ls", "\"exporter\"");
         await cluster.EnableAsync("exporter");

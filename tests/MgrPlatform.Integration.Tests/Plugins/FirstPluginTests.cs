@@ -14,7 +14,7 @@ public sealed class FirstPluginTests
     [InlineData("dotnet", "HelloModule.cs", Traits = ["matrix", "full"])]
     public async Task A_new_plugin_runs_reloads_on_save_and_reports_a_broken_change(string language, string file)
     {
-        await using var cluster = await TestCluster.StartBareAsync();
+        await using var cluster = await InProcessCluster.StartBareAsync();
 
         // In the plugin path, the manager could list a half-written folder as a module that cannot run, and 'enable' would be refused.
         var made = await Mgrp.RunAsync(cluster.Folder, "module", "new", "hello", "--lang", language);

@@ -12,7 +12,8 @@ public sealed class HandOverTests
     [Fact]
     public async Task Repeated_failovers_reach_every_manager()
     {
-        await using var cluster = await TestCluster.StartAsync(static options => options with { HasBundledModules = false, Managers = 3 });
+        await using var cluster = await InProcessCluster.StartAsync(
+            static options => options with { HasBundledModules = false, Managers = 3 });
         HashSet<string> seen = [];
 
         for (var failovers = 0; failovers < 3; failovers++)
@@ -30,7 +31,7 @@ public sealed class HandOverTests
     public async Task A_stalled_manager_records_the_stall_asks_for_a_failover_and_fails()
     {
         var clock = new ManualTimeProvider();
-        await using var cluster = await TestCluster.StartAsync(options => options with
+        await using var cluster = await InProcessCluster.StartAsync(options => options with
         {
             HasBundledModules = false,
             Managers = 2,

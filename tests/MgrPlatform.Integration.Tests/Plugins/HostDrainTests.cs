@@ -92,11 +92,11 @@ public sealed class HostDrainTests
         Assert.EndsWith("waiting for osd.6, which is down", $"{job["message"]}", StringComparison.Ordinal);
     }
 
-    private static Task<TestCluster> StartClusterAsync() => TestCluster.StartAsync(static options =>
+    private static Task<InProcessCluster> StartClusterAsync() => InProcessCluster.StartAsync(static options =>
         options with { HasBundledModules = false, IsHeld = false, Osds = 24, Pgs = 256, BackfillSpeed = double.PositiveInfinity });
 
     /// <summary>The cluster's manager runs inside the test, so one in its own process takes over first.</summary>
-    private static async Task KillManagerAfterOneStepAsync(TestCluster cluster)
+    private static async Task KillManagerAfterOneStepAsync(InProcessCluster cluster)
     {
         await cluster.Dev.Admin.MakeKeyAsync("mgr.k", """["mon","allow profile mgr","osd","allow *","mds","allow *"]""", Token);
         var state = cluster.Dev.Directory.Daemon("mgr.k");
@@ -122,7 +122,7 @@ public sealed class HostDrainTests
     }
 
     /// <summary>The example, with its version in the job's message.</summary>
-    private static string Pack(TestCluster cluster, string version)
+    private static string Pack(InProcessCluster cluster, string version)
     {
         foreach (var file in (string[])["module.py", "plugin.json"])
         {
@@ -137,14 +137,14 @@ public sealed class HostDrainTests
         return PackageWriter.Write(plugin, files, cluster.Folder);
     }
 
-    private static async Task<string> MgrpAsync(TestCluster cluster, params string[] arguments)
+    private static async Task<string> MgrpAsync(InProcessCluster cluster, params string[] arguments)
     {
         var run = await Mgrp.RunAsync(cluster.Folder, arguments);
         Assert.True(run.ExitCode == 0, run.Everything);
         return run.Output;
     }
 
-    private static async Task<JsonNode> UntilJobAsync(TestCluster cluster, Func<JsonNode, bool> isRight)
+    private static async Task<JsonNode> UntilJobAsync(InProcessCluster cluster, Func<JsonNode, bool> isRight)
     {
         var shown = await Eventually.SeeAsync(
             async () => (await cluster.Dev.Admin.AskManagerAsync(Show, Eventually.Limit, Token)).OutputText,
@@ -154,11 +154,11 @@ public sealed class HostDrainTests
         return JsonNode.Parse(shown)!;
     }
 
-    private static async Task<JsonArray> ListPgsAsync(TestCluster cluster) =>
+    private static async Task<JsonArray> ListPgsAsync(InProcessCluster cluster) =>
         (await cluster.JsonAsync("pg dump pgs_brief"))["pg_stats"]!.AsArray();
 
     /// <summary>The PGs that have data on the host, by the OSDs' own reports.</summary>
-    private static async Task<int> CountPgsAsync(TestCluster cluster)
+    private static async Task<int> CountPgsAsync(InProcessCluster cluster)
     {
         var osds = (await cluster.JsonAsync($"osd ls-tree {Host}")).AsArray().GetValues<int>().ToHashSet();
         return (await ListPgsAsync(cluster)).Count(pg => osds.Overlaps(pg!["acting"]!.AsArray().GetValues<int>()));

@@ -23,7 +23,7 @@ public sealed class HungCommandFailoverTests
     [Trait("matrix", "full")]
     public async Task The_monitors_show_a_hung_command_until_a_failover()
     {
-        await using var cluster = await TestCluster.StartAsync(
+        await using var cluster = await InProcessCluster.StartAsync(
             static options => options with
             {
                 HasBundledModules = false,

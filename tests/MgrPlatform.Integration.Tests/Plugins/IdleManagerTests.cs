@@ -20,7 +20,7 @@ public sealed class IdleManagerTests
     [Fact]
     public async Task An_idle_manager_wakes_up_only_for_its_beacons_and_its_monitor_session()
     {
-        var starting = TestCluster.StartAsync(options => options with
+        var starting = InProcessCluster.StartAsync(options => options with
         {
             HasBundledModules = false,
             PluginPaths = [Path.Combine(AppContext.BaseDirectory, "plugins", Module)],
@@ -49,7 +49,7 @@ public sealed class IdleManagerTests
         }
     }
 
-    private async Task<int> CountWakeUpsInOneMinuteAsync(TestCluster cluster)
+    private async Task<int> CountWakeUpsInOneMinuteAsync(InProcessCluster cluster)
     {
         var before = _clock.WakeUps;
         var end = _clock.GetUtcNow().AddMinutes(1);

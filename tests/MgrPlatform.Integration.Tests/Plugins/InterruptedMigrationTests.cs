@@ -30,7 +30,7 @@ public sealed class InterruptedMigrationTests : IDisposable
     public async Task No_command_sees_the_data_of_an_interrupted_step(string fault, bool isSidecar)
     {
         WritePlugin();
-        await using var cluster = await TestCluster.StartAsync(
+        await using var cluster = await InProcessCluster.StartAsync(
             options => options with { HasBundledModules = false, PluginPaths = [Plugins], Managers = fault == "failover" ? 2 : 1 });
         var sidecar = isSidecar ? await StartSidecarAsync(cluster) : null;
         try
@@ -84,7 +84,7 @@ public sealed class InterruptedMigrationTests : IDisposable
         Task<ToolRun> CephAsync(string words) => cluster.MgrpCephAsync((isSidecar ? $"--dir side {words}" : words).Split(' '));
     }
 
-    private Task<DevPrompt> StartSidecarAsync(TestCluster cluster) => DevPrompt.StartAsync(
+    private Task<DevPrompt> StartSidecarAsync(InProcessCluster cluster) => DevPrompt.StartAsync(
         Mgrp.StartInfo(cluster.Folder, "sidecar", "--dir", "side", "--plugin-path", Plugins, "-c", cluster.Dev.Directory.Conf), Token);
 
     private void Touch(string name) => File.WriteAllText(Path.Combine(_folder, name), "");

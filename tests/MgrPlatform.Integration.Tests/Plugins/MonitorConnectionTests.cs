@@ -33,7 +33,7 @@ public sealed class MonitorConnectionTests : IDisposable
                 def shutdown(self):
                     self.stopped.set()
             """);
-        await using var cluster = await TestCluster.StartAsync(
+        await using var cluster = await InProcessCluster.StartAsync(
             options => options with { HasBundledModules = false, PluginPaths = [plugins] });
         await cluster.EnableAsync("beat");
         await using var sidecar = await DevPrompt.StartAsync(

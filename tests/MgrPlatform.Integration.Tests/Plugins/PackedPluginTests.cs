@@ -12,7 +12,7 @@ public sealed class PackedPluginTests
     [Trait("matrix", "full")]
     public async Task A_packed_module_includes_its_dependency_and_omits_private_files()
     {
-        await using var cluster = await TestCluster.StartBareAsync();
+        await using var cluster = await InProcessCluster.StartBareAsync();
         var folder = cluster.Folder;
         await MgrpAsync("module new hello --lang javascript");
         Write("index.mjs", """

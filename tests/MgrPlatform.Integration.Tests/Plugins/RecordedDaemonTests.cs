@@ -40,18 +40,18 @@ public sealed class RecordedDaemonTests
         Assert.Equal(0.25, (after.Seconds - before.Seconds) / (after.Count - before.Count), precision: 6);
     }
 
-    private static Task<TestCluster> StartAsync() => TestCluster.StartBareAsync();
+    private static Task<InProcessCluster> StartAsync() => InProcessCluster.StartBareAsync();
 
-    private static async Task<string> CountersAsync(TestCluster cluster) => (await cluster.Dev.Admin.Client.Daemons.TellOsdAsync(
+    private static async Task<string> CountersAsync(InProcessCluster cluster) => (await cluster.Dev.Admin.Client.Daemons.TellOsdAsync(
         2, """{"prefix":"perf dump"}""", default, Eventually.Limit, TestContext.Current.CancellationToken)).OutputText;
 
-    private static async Task<(double Seconds, long Count)> WritesAsync(TestCluster cluster)
+    private static async Task<(double Seconds, long Count)> WritesAsync(InProcessCluster cluster)
     {
         var latency = JsonNode.Parse(await CountersAsync(cluster))!["osd"]!["op_w_latency"]!;
         return (latency["sum"]!.GetValue<double>(), latency["avgcount"]!.GetValue<long>());
     }
 
-    private static async Task<string> MetricsAsync(TestCluster cluster) =>
+    private static async Task<string> MetricsAsync(InProcessCluster cluster) =>
         (await cluster.UntilTextAsync("mds stat", "up:active")).OutputText
         + await cluster.AskAsync("df detail --format json") + await cluster.AskAsync("osd df") + await CountersAsync(cluster);
 }

@@ -48,7 +48,7 @@ public sealed class RefusalTests
     [Fact]
     public async Task A_command_past_its_deadline_returns_ETIMEDOUT()
     {
-        await using var cluster = await TestCluster.StartBareAsync(static plugins => AddSlow(plugins, deadline: "0.5"));
+        await using var cluster = await InProcessCluster.StartBareAsync(static plugins => AddSlow(plugins, deadline: "0.5"));
         await cluster.EnableAsync("slow");
 
         // A command that times out before it has begun is skipped, and then no stack can show it.
@@ -79,7 +79,7 @@ public sealed class RefusalTests
         // The module stays down, and a manager that held the command would hold it until the client times out.
         var hour = TimeSpan.FromHours(1);
         var restarts = new RestartBudget { FirstDelay = hour, MaxDelay = hour };
-        await using var cluster = await TestCluster.StartAsync(
+        await using var cluster = await InProcessCluster.StartAsync(
             options => options with { AdjustManager = manager => manager with { Restarts = restarts, CommandTimeout = hour } },
             static plugins => AddSlow(plugins, deadline: "60"));
         await cluster.EnableAsync("slow");
@@ -106,7 +106,7 @@ public sealed class RefusalTests
             ("webhok ls", "did you mean 'webhook ls'?"),
             ("no such words at all", "'help' lists all"),
         ];
-        await using var cluster = await TestCluster.StartAsync();
+        await using var cluster = await InProcessCluster.StartAsync();
 
         foreach (var (words, told) in mistakes)
         {
@@ -123,7 +123,7 @@ public sealed class RefusalTests
     [Fact]
     public async Task A_prefix_claimed_by_a_second_plugin_is_refused_with_the_reason()
     {
-        await using var cluster = await TestCluster.StartBareAsync(plugins =>
+        await using var cluster = await InProcessCluster.StartBareAsync(plugins =>
         {
             TestModules.Copy("greeter_py", plugins);
             TestModuleHost.WriteFile(plugins, "claimant", "module.py", Claimant);
@@ -149,7 +149,7 @@ public sealed class RefusalTests
             ("renamed", """{"name": "other", "language": "python"}""", "name: 'other' must be the folder's name"),
             ("truncated", """{"name": "truncated", """, "plugin.json is not JSON: line 1"),
         ];
-        await using var cluster = await TestCluster.StartBareAsync(plugins =>
+        await using var cluster = await InProcessCluster.StartBareAsync(plugins =>
         {
             foreach (var (module, manifest, _) in mistakes)
             {
@@ -167,7 +167,7 @@ public sealed class RefusalTests
     [InlineData("greeter_py/module.py", Traits = ["matrix", "full"])]
     public async Task A_plugin_that_other_users_can_write_is_refused_with_the_reason(string open)
     {
-        await using var cluster = await TestCluster.StartBareAsync(plugins =>
+        await using var cluster = await InProcessCluster.StartBareAsync(plugins =>
         {
             TestModules.Copy("greeter_py", plugins);
             var path = Path.Combine(plugins, open);
@@ -183,7 +183,7 @@ public sealed class RefusalTests
         Assert.Equal("v1 hello world", await cluster.AskAsync("greet py"));
     }
 
-    private static async Task AssertRefusedAsync(TestCluster cluster, string module, string told)
+    private static async Task AssertRefusedAsync(InProcessCluster cluster, string module, string told)
     {
         var refused = await cluster.SayAsync($"mgr module enable {module}");
         Assert.Equal(-Errno.NotFound, refused.Code);

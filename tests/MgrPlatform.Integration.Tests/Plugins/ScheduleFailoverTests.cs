@@ -71,9 +71,9 @@ public sealed class ScheduleFailoverTests
         Assert.All(texts, static text => Assert.DoesNotMatch("s3cr3t|-pin", text));
     }
 
-    private static async Task<TestCluster> StartAsync()
+    private static async Task<InProcessCluster> StartAsync()
     {
-        var cluster = await TestCluster.StartAsync(
+        var cluster = await InProcessCluster.StartAsync(
             static options => options with { HasBundledModules = false, Managers = 2 },
             static plugins => PlannerModule.Write(plugins, Path.Combine(Path.GetDirectoryName(plugins)!, "journal")));
         await cluster.EnableAsync("planner");

@@ -16,7 +16,7 @@ public sealed class StoreRestoreTests
     [InlineData(true)]
     public async Task A_failed_migration_is_undone_byte_for_byte_with_its_options(bool isSidecar)
     {
-        await using var cluster = await TestCluster.StartAsync(static options => options with { HasBundledModules = false });
+        await using var cluster = await InProcessCluster.StartAsync(static options => options with { HasBundledModules = false });
         await using var sidecar = isSidecar
             ? await DevPrompt.StartAsync(
                 Mgrp.StartInfo(cluster.Folder, "sidecar", "--dir", "side", "-c", cluster.Dev.Directory.Conf), Token)

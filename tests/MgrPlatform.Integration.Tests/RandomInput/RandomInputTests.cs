@@ -109,9 +109,9 @@ public sealed partial class RandomInputTests(ITestOutputHelper output)
     private static int? Setting(string name) =>
         Environment.GetEnvironmentVariable(name) is { Length: > 0 } text ? int.Parse(text, CultureInfo.InvariantCulture) : null;
 
-    private static async Task<long> ActiveGidAsync(TestCluster cluster) => (long)(await cluster.JsonAsync("mgr dump"))["active_gid"]!;
+    private static async Task<long> ActiveGidAsync(InProcessCluster cluster) => (long)(await cluster.JsonAsync("mgr dump"))["active_gid"]!;
 
-    private string FindFaults(TestCluster cluster)
+    private string FindFaults(InProcessCluster cluster)
     {
         var logs = Directory.GetFiles(Path.Combine(cluster.Folder, ".mgrp"), "mgr.*.log*");
         Assert.NotEmpty(logs);
@@ -122,7 +122,7 @@ public sealed partial class RandomInputTests(ITestOutputHelper output)
     [GeneratedRegex(@"[Ii]nternal error|failed inside the daemon|failed to handle|mgr\.. failed| at MgrPlatform\.|System\.\S*Exception")]
     private static partial Regex ErrorLine();
 
-    private static Task<TestCluster> StartAsync() => TestCluster.StartAsync(
+    private static Task<InProcessCluster> StartAsync() => InProcessCluster.StartAsync(
         static options => options with { HasBundledModules = false, Managers = 2 },
         static plugins =>
         {
@@ -134,7 +134,7 @@ public sealed partial class RandomInputTests(ITestOutputHelper output)
             TestModuleHost.WriteFile(plugins, "witness", "module.py", Witness);
         });
 
-    private async Task StoreAsync(TestCluster cluster, RandomKeys keys)
+    private async Task StoreAsync(InProcessCluster cluster, RandomKeys keys)
     {
         for (var count = 0; count < KeysPerRound; count++)
         {
@@ -144,7 +144,7 @@ public sealed partial class RandomInputTests(ITestOutputHelper output)
         }
     }
 
-    private async Task RunAsync(TestCluster cluster, Mutator random)
+    private async Task RunAsync(InProcessCluster cluster, Mutator random)
     {
         for (var attempt = 0; attempt < MaxRefusedRunners; attempt++)
         {
@@ -178,7 +178,7 @@ public sealed partial class RandomInputTests(ITestOutputHelper output)
         Assert.Fail($"the manager refused {MaxRefusedRunners} runners in a row");
     }
 
-    private async Task AssertServingAsync(TestCluster cluster)
+    private async Task AssertServingAsync(InProcessCluster cluster)
     {
         foreach (var command in AffectedCommands.Concat(Listings))
         {

@@ -26,7 +26,7 @@ internal sealed class RandomKeys(Mutator random, List<KeyValuePair<string, strin
     private readonly Queue<JsonObject> _removals = new();
 
     /// <summary>Makes the manager write a record of each kind.</summary>
-    public static async Task<RandomKeys> CreateAsync(TestCluster cluster, Mutator random)
+    public static async Task<RandomKeys> CreateAsync(InProcessCluster cluster, Mutator random)
     {
         var package = await File.ReadAllBytesAsync(TestPackage.Make(cluster.Folder, "1.0.0"), TestContext.Current.CancellationToken);
         var installed = await cluster.Dev.Admin.Client.Manager.CommandAsync(

@@ -15,7 +15,7 @@ public sealed class ModuleListTests
     public async Task The_list_shows_correct_values_for_each_module()
     {
         var before = DateTimeOffset.UtcNow;
-        await using var cluster = await TestCluster.StartAsync();
+        await using var cluster = await InProcessCluster.StartAsync();
         for (var i = 0; i < Calls; i++)
         {
             await cluster.AskAsync("fs status");
@@ -52,7 +52,7 @@ public sealed class ModuleListTests
     [Fact]
     public async Task The_plain_list_shows_the_module_values_in_columns()
     {
-        await using var cluster = await TestCluster.StartAsync();
+        await using var cluster = await InProcessCluster.StartAsync();
         await cluster.AskAsync("osd status");
 
         var lines = (await cluster.AskAsync("module ls")).TrimEnd('\n').Split('\n');
@@ -76,7 +76,7 @@ public sealed class ModuleListTests
     [Fact]
     public async Task A_module_that_exited_is_shown_with_its_restart_and_its_error()
     {
-        await using var cluster = await TestCluster.StartBareAsync(plugins => TestModules.Copy("greeter_py", plugins));
+        await using var cluster = await InProcessCluster.StartBareAsync(plugins => TestModules.Copy("greeter_py", plugins));
         await cluster.EnableAsync("greeter_py");
         var first = cluster.Module("greeter_py").ProcessId!.Value;
 

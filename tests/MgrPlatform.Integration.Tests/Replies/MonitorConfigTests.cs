@@ -7,7 +7,7 @@ public sealed class MonitorConfigTests
     [Fact]
     public async Task Config_show_has_the_current_options_of_an_mgrp_monitor()
     {
-        await using var cluster = await TestCluster.StartBareAsync();
+        await using var cluster = await InProcessCluster.StartBareAsync();
         var before = await cluster.UntilAsync("config show mon.a mon_max_pool_pg_num", static result => result.IsSuccess, "mon.a is known");
 
         await cluster.AskAsync("config set mon mon_max_pool_pg_num 4096");

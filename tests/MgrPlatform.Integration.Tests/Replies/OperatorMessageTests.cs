@@ -11,7 +11,7 @@ public sealed class OperatorMessageTests
     [Fact]
     public async Task Modules_are_listed_enabled_and_disabled_as_in_Ceph()
     {
-        await using var cluster = await TestCluster.StartAsync(prepare: plugins => TestModules.Copy("greeter_js", plugins));
+        await using var cluster = await InProcessCluster.StartAsync(prepare: plugins => TestModules.Copy("greeter_js", plugins));
 
         var list = await cluster.JsonAsync("mgr module ls");
         Assert.Equal(["always_on_modules", "enabled_modules", "disabled_modules"], list.AsObject().Select(pair => pair.Key));
@@ -40,7 +40,7 @@ public sealed class OperatorMessageTests
     [Fact]
     public async Task A_module_that_cannot_be_loaded_is_in_health_and_in_the_status()
     {
-        await using var cluster = await TestCluster.StartBareAsync(plugins =>
+        await using var cluster = await InProcessCluster.StartBareAsync(plugins =>
             TestModuleHost.WriteFile(plugins, "faulty", "module.py", "import nowhere_to_be_found\n"));
         await cluster.AskAsync("mgr module enable faulty --force");
         await cluster.UntilAsync("faulty", status => status.State is ModuleState.Failed or ModuleState.Unsupported, "refused");
@@ -60,7 +60,7 @@ public sealed class OperatorMessageTests
     [Trait("matrix", "full")]
     public async Task An_option_reaches_a_module_in_each_language_while_it_runs()
     {
-        await using var cluster = await TestCluster.StartBareAsync(plugins =>
+        await using var cluster = await InProcessCluster.StartBareAsync(plugins =>
         {
             foreach (var module in new[] { "greeter_py", "greeter_js", "greeter_net" })
             {

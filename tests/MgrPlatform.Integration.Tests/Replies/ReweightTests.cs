@@ -8,7 +8,7 @@ public sealed class ReweightTests
     public async Task A_reweight_starts_from_the_weights_that_the_previous_one_has_set()
     {
         // With many PGs, the manager needs longer to apply a new map than a client needs to send its next command.
-        await using var cluster = await TestCluster.StartAsync(
+        await using var cluster = await InProcessCluster.StartAsync(
             static options => options with { HasBundledModules = false, Osds = 120, Pgs = 16384 });
         const string Arguments = "101 0.001 120";
         await cluster.UntilTextAsync($"osd test-reweight-by-pg {Arguments}", "weight 1.0000 ->");

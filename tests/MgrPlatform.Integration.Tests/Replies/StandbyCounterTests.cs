@@ -10,7 +10,8 @@ public sealed class StandbyCounterTests
     [Fact]
     public async Task The_active_manager_has_the_counters_of_the_standby_before_and_after_a_failover()
     {
-        await using var cluster = await TestCluster.StartAsync(static options => options with { Managers = 2, HasBundledModules = false });
+        await using var cluster = await InProcessCluster.StartAsync(
+            static options => options with { Managers = 2, HasBundledModules = false });
         var first = cluster.Dev.Managers.Active!.Identity.ManagerId;
         await UntilReportedAsync(cluster, standby: first == "x" ? "y" : "x");
 
@@ -19,7 +20,7 @@ public sealed class StandbyCounterTests
         await UntilReportedAsync(cluster, standby: first);
     }
 
-    private static Task<DaemonState?> UntilReportedAsync(TestCluster cluster, string standby) => Eventually.SeeAsync(
+    private static Task<DaemonState?> UntilReportedAsync(InProcessCluster cluster, string standby) => Eventually.SeeAsync(
         () => cluster.Dev.Managers.Active is { } active && active.Identity.ManagerId != standby
             ? active.Backend?.FindDaemon(new DaemonKey("mgr", standby))
             : null,

@@ -11,7 +11,7 @@ public sealed class BundledModulesTests
     [Fact]
     public async Task The_bundled_modules_run_and_handle_commands()
     {
-        await using var cluster = await TestCluster.StartAsync();
+        await using var cluster = await InProcessCluster.StartAsync();
 
         Assert.Equal(
             [
@@ -39,7 +39,7 @@ public sealed class BundledModulesTests
     [Trait("matrix", "full")]
     public async Task Without_node_only_a_module_that_asks_for_it_is_unsupported()
     {
-        await using var cluster = await TestCluster.StartAsync(options => options with { Node = "/nowhere/node" }, static plugins =>
+        await using var cluster = await InProcessCluster.StartAsync(options => options with { Node = "/nowhere/node" }, static plugins =>
         {
             TestModules.Copy("greeter_js", plugins);
             TestModules.Place("greeter_js", plugins, "child", static manifest => manifest["engine"] = "node");
@@ -56,13 +56,13 @@ public sealed class BundledModulesTests
     [Trait("matrix", "full")]
     public async Task Without_python_the_Python_module_reports_the_reason_and_the_rest_works()
     {
-        await using var cluster = await TestCluster.StartAsync(options => options with { Python = "/nowhere/python3" });
+        await using var cluster = await InProcessCluster.StartAsync(options => options with { Python = "/nowhere/python3" });
 
         await AssertUnsupportedAsync(cluster, "fsstatus", "/nowhere/python3", "Python");
         await AssertRepliesAsync(cluster, "webhook ls", "auth_key_list", "status");
     }
 
-    private static async Task AssertRepliesAsync(TestCluster cluster, params string[] commands)
+    private static async Task AssertRepliesAsync(InProcessCluster cluster, params string[] commands)
     {
         foreach (var words in commands)
         {
@@ -70,7 +70,7 @@ public sealed class BundledModulesTests
         }
     }
 
-    private static async Task AssertUnsupportedAsync(TestCluster cluster, string module, string path, string language)
+    private static async Task AssertUnsupportedAsync(InProcessCluster cluster, string module, string path, string language)
     {
         var status = cluster.Module(module);
         Assert.Equal(ModuleState.Unsupported, status.State);

@@ -11,7 +11,7 @@ public sealed class UnprivilegedManagerTests
     [Fact]
     public async Task A_manager_that_may_not_create_its_admin_socket_warns_and_joins()
     {
-        await using var cluster = await TestCluster.StartAsync(static options => options with { HasBundledModules = false });
+        await using var cluster = await InProcessCluster.StartAsync(static options => options with { HasBundledModules = false });
         await cluster.Dev.Admin.MakeKeyAsync("mgr.k", """["mon","allow profile mgr"]""", Token);
         var state = cluster.Dev.Directory.Daemon("mgr.k");
         var readOnly = Directory.CreateDirectory(Path.Combine(cluster.Folder, "closed"), UnixFileMode.UserRead | UnixFileMode.UserExecute);

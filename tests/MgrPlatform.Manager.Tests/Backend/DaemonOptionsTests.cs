@@ -5,10 +5,10 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Manager.Tests.Placement;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Documents;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Mon;
 

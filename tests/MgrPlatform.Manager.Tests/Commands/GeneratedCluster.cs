@@ -3,7 +3,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Tests.Pg;
-using MgrPlatform.Manager.Tests.Placement;
+using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;

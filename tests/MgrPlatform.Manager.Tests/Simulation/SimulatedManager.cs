@@ -26,7 +26,7 @@ internal sealed class SimulatedManager
     {
         (_world, Name, Gid) = (world, name, gid);
         _firstGid = gid;
-        _role = new RoleMachine(new RoleOptions(), name, TestCluster.Fsid);
+        _role = new RoleMachine(new RoleOptions(), name, TestQuorum.Fsid);
         Client = new SimulatedClient(world, name, gid, Follow);
         Term = new SimulatedTerm(world, this);
         Post(new RoleInput.Described(new Dictionary<string, string> { ["hostname"] = name }));

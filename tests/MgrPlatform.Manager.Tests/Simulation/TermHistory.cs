@@ -9,7 +9,7 @@ using MgrPlatform.Wire.Maps.Mgr;
 namespace MgrPlatform.Manager.Tests.Simulation;
 
 /// <summary>Compares what modules see with what the monitors commit, and fails at the first violation.</summary>
-internal sealed class TermHistory(int seed, TestCluster cluster)
+internal sealed class TermHistory(int seed, TestQuorum cluster)
 {
     public const string FirstCounter = "mgr/module/first";
     public const string SecondCounter = "mgr/module/second";

@@ -23,7 +23,7 @@ internal sealed class TermSimulation
     public TermSimulation(int seed)
     {
         Random = new Random(seed);
-        Cluster = new TestCluster(seed % 2 == 0 ? 3 : 1).Start();
+        Cluster = new TestQuorum(seed % 2 == 0 ? 3 : 1).Start();
         History = new TermHistory(seed, Cluster);
         Cluster.OnStep = OnMonitorStep;
         _managers = [new SimulatedManager(this, "x", ++_lastGid), new SimulatedManager(this, "y", ++_lastGid)];
@@ -46,7 +46,7 @@ internal sealed class TermSimulation
 
     public Random Random { get; }
 
-    public TestCluster Cluster { get; }
+    public TestQuorum Cluster { get; }
 
     public TermHistory History { get; }
 

@@ -17,7 +17,7 @@ public sealed class LoginTests
     public void A_client_authenticates_and_gets_tickets_that_the_manager_can_read(
         KeyType keyType, KeyType rotatingType, ConnectionMode mode, KeyType sessionType)
     {
-        var cluster = new TestCluster(keyType, rotatingType);
+        var cluster = new MemoryPeers(keyType, rotatingType);
         var (login, authenticator) = cluster.Login(mode);
         using (login)
         {
@@ -27,12 +27,12 @@ public sealed class LoginTests
         }
 
         var tickets = authenticator.Tickets!;
-        var (client, server) = cluster.ManagerConnection(mode, tickets, TestCluster.NewSession(isLossy: true));
+        var (client, server) = cluster.ManagerConnection(mode, tickets, MemoryPeers.NewSession(isLossy: true));
         using var link = cluster.Connect(client, server);
         link.Run();
 
         var peer = link.ServerEffects.OfType<ConnectionEffect.Ready>().Single().Peer;
-        Assert.Equal(new AuthenticatedPeer(TestCluster.Admin, tickets.GlobalId, false, "allow r"), peer.Identity);
+        Assert.Equal(new AuthenticatedPeer(MemoryPeers.Admin, tickets.GlobalId, false, "allow r"), peer.Identity);
         Assert.Equal((long)tickets.GlobalId, peer.Number);
         Assert.Equal(keyType, tickets.Auth.Grant.SessionKey.Type);
         Assert.All(tickets.Services.Values, ticket => Assert.Equal(sessionType, ticket.Grant.SessionKey.Type));
@@ -42,7 +42,7 @@ public sealed class LoginTests
     [Fact]
     public void A_client_that_comes_back_with_its_ticket_keeps_its_global_id()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         var first = cluster.LogIn();
 
         var (link, authenticator) = cluster.Login(ConnectionMode.Secure, first);
@@ -58,7 +58,7 @@ public sealed class LoginTests
     [Fact]
     public void A_global_id_without_its_ticket_is_refused()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         var first = cluster.LogIn();
 
         var (link, _) = cluster.Login(ConnectionMode.Secure, first with { Auth = first.Auth with { Blob = TicketBlob.None } });
@@ -72,7 +72,7 @@ public sealed class LoginTests
     [Fact]
     public void A_temporary_monitor_problem_disconnects_the_client_without_an_authentication_error()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         var first = cluster.LogIn();
         var ahead = new TicketBlob(9, first.Auth.Blob.Sealed);
 
@@ -97,14 +97,14 @@ public sealed class LoginTests
     [Fact]
     public void A_wrong_key_and_an_unknown_entity_are_refused_alike()
     {
-        var wrong = new TestCluster();
+        var wrong = new MemoryPeers();
         wrong.AdminKey = CephxKey.Create(KeyType.Aes256k, default, wrong.Random.NextBytes);
-        var unknown = new TestCluster();
+        var unknown = new MemoryPeers();
         var stranger = new CephxMonitorAuthenticator(
             new EntityName(EntityType.Client, "nobody"), unknown.AdminKey, EntityType.Monitor, null, unknown.Random.NextBytes);
         using var wrongLink = wrong.Login(ConnectionMode.Crc).Link;
         using var unknownLink = unknown.Connect(
-            unknown.ClientFor(unknown.Monitor, ConnectionMode.Crc, stranger, TestCluster.NewSession(true), PeerPolicy.Lossy),
+            unknown.ClientFor(unknown.Monitor, ConnectionMode.Crc, stranger, MemoryPeers.NewSession(true), PeerPolicy.Lossy),
             unknown.ServerFor(unknown.Monitor, unknown.MonitorVerifier(ConnectionMode.Crc)));
 
         wrongLink.Run();
@@ -119,7 +119,7 @@ public sealed class LoginTests
     [Fact]
     public void An_unsupported_auth_method_is_refused_with_the_list_of_supported_methods()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         using var link = cluster.Connect(
             ClientWithoutKey(cluster),
             cluster.ServerFor(cluster.Monitor, cluster.MonitorVerifier(ConnectionMode.Secure, ConnectionMode.Crc)));
@@ -135,7 +135,7 @@ public sealed class LoginTests
     [Fact]
     public void Without_authentication_a_client_gets_a_global_id_and_crc_mode()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         using var link = cluster.Connect(
             ClientWithoutKey(cluster), cluster.ServerFor(cluster.Monitor, new NoneServerAuthenticator(_ => 4711)));
 
@@ -148,7 +148,7 @@ public sealed class LoginTests
     [Fact]
     public void A_ticket_for_another_service_and_one_under_an_unknown_key_are_refused()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         var tickets = cluster.LogIn();
         var osd = tickets.Services[EntityType.Osd];
         var manager = tickets.Services[EntityType.Manager];
@@ -169,7 +169,7 @@ public sealed class LoginTests
     [Fact]
     public void A_recorded_authorizer_cannot_be_replayed()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         var tickets = cluster.LogIn();
         var recorded = new List<byte[]>();
         CephxServiceVerifier[] verifiers = [cluster.ManagerVerifier(), cluster.ManagerVerifier()];
@@ -183,11 +183,11 @@ public sealed class LoginTests
         Assert.IsType<ServerAuthStep.Refused>(verifiers[1].Continue(recorded[1]));
     }
 
-    private static ClientMachine ClientWithoutKey(TestCluster cluster) => cluster.ClientFor(
+    private static ClientMachine ClientWithoutKey(MemoryPeers cluster) => cluster.ClientFor(
         cluster.Monitor,
         ConnectionMode.Crc,
-        new NoneClientAuthenticator(TestCluster.Admin, 0),
-        TestCluster.NewSession(isLossy: true),
+        new NoneClientAuthenticator(MemoryPeers.Admin, 0),
+        MemoryPeers.NewSession(isLossy: true),
         PeerPolicy.Lossy);
 
     private static ConnectionEffect.Refused Refusal(MemoryLink link) => link.ClientEffects.OfType<ConnectionEffect.Refused>().Single();

@@ -167,7 +167,7 @@ public sealed class CrowdTests
     private static async Task MeetAsync(TestEndpoints ends)
     {
         var connection = ends.Connect();
-        connection.Send(TestCluster.Message(1));
+        connection.Send(MemoryPeers.Message(1));
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
         await ends.ServerHandler.NextAsync<RecordingHandler.Ready>();
         await ends.ServerHandler.NextAsync<IncomingMessage>();

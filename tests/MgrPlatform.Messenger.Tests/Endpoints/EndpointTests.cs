@@ -33,7 +33,7 @@ public sealed class EndpointTests
         var connection = ends.Connect(new PeerPolicy(isLossy), mode);
         for (var number = 1; number <= 100; number++)
         {
-            Assert.True(connection.Send(TestCluster.Message(number)));
+            Assert.True(connection.Send(MemoryPeers.Message(number)));
         }
 
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
@@ -53,7 +53,7 @@ public sealed class EndpointTests
         var data = new byte[20_000_000];
         new Random(5).NextBytes(data);
 
-        ends.Connect().Send(TestCluster.Message(1) with { Data = data });
+        ends.Connect().Send(MemoryPeers.Message(1) with { Data = data });
 
         await ends.ServerHandler.NextAsync<RecordingHandler.Ready>();
         Assert.True((await ends.ServerHandler.NextAsync<IncomingMessage>()).Data.Span.SequenceEqual(data));
@@ -89,7 +89,7 @@ public sealed class EndpointTests
     {
         await using var ends = await TestEndpoints.StartAsync(new SocketTransport());
 
-        ends.Connect(to: TestCluster.Address(port: 1, nonce: 0));
+        ends.Connect(to: MemoryPeers.Address(port: 1, nonce: 0));
 
         Assert.Equal(CloseKind.ConnectionRefused, (await ends.ClientHandler.NextAsync<RecordingHandler.Closed>()).Reason.Kind);
     }
@@ -102,12 +102,12 @@ public sealed class EndpointTests
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
         for (var number = 1; number <= 50; number++)
         {
-            connection.Send(TestCluster.Message(number) with { Data = new byte[50_000] });
+            connection.Send(MemoryPeers.Message(number) with { Data = new byte[50_000] });
         }
 
         connection.Close("done");
 
-        Assert.False(connection.Send(TestCluster.Message(51)));
+        Assert.False(connection.Send(MemoryPeers.Message(51)));
         Assert.Equal(CloseKind.ClosedByUs, (await ends.ClientHandler.NextAsync<RecordingHandler.Closed>()).Reason.Kind);
         await ends.ServerHandler.NextAsync<RecordingHandler.Ready>();
         for (var number = 1; number <= 50; number++)
@@ -127,8 +127,8 @@ public sealed class EndpointTests
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
         for (var number = 1; number <= 300; number++)
         {
-            accepted.Send(TestCluster.Message(number) with { Data = new byte[50_000] });
-            connection.Send(TestCluster.Message(number) with { Data = new byte[50_000] });
+            accepted.Send(MemoryPeers.Message(number) with { Data = new byte[50_000] });
+            connection.Send(MemoryPeers.Message(number) with { Data = new byte[50_000] });
         }
 
         connection.Close("done");
@@ -158,7 +158,7 @@ public sealed class EndpointTests
         await using var ends = await TestEndpoints.StartAsync(options: SlowClose);
         var connection = ends.Connect();
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
-        connection.Send(TestCluster.Message(1));
+        connection.Send(MemoryPeers.Message(1));
 
         await ends.Client.DisposeAsync();
 
@@ -181,10 +181,10 @@ public sealed class EndpointTests
             SlowClose,
             prepare: ends => ends.ServerHandler = new RecordingHandler { OnMessage = ReplyLateAsync });
         var connection = ends.Connect();
-        connection.Send(TestCluster.Message(1));
+        connection.Send(MemoryPeers.Message(1));
         await isBusy.Task.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
 
-        connection.Send(TestCluster.Message(2));
+        connection.Send(MemoryPeers.Message(2));
         connection.Close("that was all");
         if (!isTcp)
         {
@@ -209,7 +209,7 @@ public sealed class EndpointTests
 
     private static ValueTask Echo(PeerConnection connection, IncomingMessage message)
     {
-        Assert.True(connection.Send(TestCluster.Message((int)message.Header.TransactionId)));
+        Assert.True(connection.Send(MemoryPeers.Message((int)message.Header.TransactionId)));
         return ValueTask.CompletedTask;
     }
 }

@@ -52,7 +52,7 @@ public sealed class GreedyPeerTests
         FillWith(modest, megabytes: 12);
         for (var i = 0; i < 40; i++)
         {
-            greedy.Send(TestCluster.Message(i) with { Data = new byte[Megabyte] }); // It may be cut off before the last.
+            greedy.Send(MemoryPeers.Message(i) with { Data = new byte[Megabyte] }); // It may be cut off before the last.
         }
 
         var (connection, closed) = await ends.ServerHandler.SkipToAsync<RecordingHandler.Closed>();
@@ -90,7 +90,7 @@ public sealed class GreedyPeerTests
             ends.Accept() with { PolicyFor = static type => type == EntityType.Monitor ? PeerPolicy.Lossless : PeerPolicy.Lossy },
             CancellationToken.None);
         await using var impostor = new MessengerEndpoint(
-            new LocalEntity(EntityType.Monitor, TestCluster.Address(port: 1, nonce: 5), Nonce: 5), MessengerOptions.Default, transport,
+            new LocalEntity(EntityType.Monitor, MemoryPeers.Address(port: 1, nonce: 5), Nonce: 5), MessengerOptions.Default, transport,
             TimeProvider.System, NullLogger<MessengerEndpoint>.Instance);
 
         var connection = impostor.Connect(new EntityAddressVector([address.Addresses[^1]]), ends.Options(PeerPolicy.Lossless));
@@ -114,7 +114,7 @@ public sealed class GreedyPeerTests
     {
         for (var i = 0; i < megabytes; i++)
         {
-            Assert.True(connection.Send(TestCluster.Message(i) with { Data = new byte[Megabyte] }));
+            Assert.True(connection.Send(MemoryPeers.Message(i) with { Data = new byte[Megabyte] }));
         }
     }
 
@@ -125,7 +125,7 @@ public sealed class GreedyPeerTests
         {
             while (await timer.WaitForNextTickAsync(cancellationToken))
             {
-                connection.Send(TestCluster.Message(1));
+                connection.Send(MemoryPeers.Message(1));
             }
         }
         catch (OperationCanceledException)

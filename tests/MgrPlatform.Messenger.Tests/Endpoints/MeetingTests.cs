@@ -41,8 +41,8 @@ public sealed class MeetingTests
         var toLeft = right.Connect(left.Address);
         for (var number = 1; number <= Count; number++)
         {
-            Assert.True(toRight.Send(TestCluster.Message(number)));
-            Assert.True(toLeft.Send(TestCluster.Message(number)));
+            Assert.True(toRight.Send(MemoryPeers.Message(number)));
+            Assert.True(toLeft.Send(MemoryPeers.Message(number)));
             if (random.Next(10) == 0)
             {
                 await Task.Yield();
@@ -91,12 +91,12 @@ public sealed class MeetingTests
         left.Connect(right.Address);
         await right.Handler.NextAsync<RecordingHandler.Ready>();
         var toLeft = right.Connect(left.Address);
-        toLeft.Send(TestCluster.Message(1));
-        toLeft.Send(TestCluster.Message(2));
+        toLeft.Send(MemoryPeers.Message(1));
+        toLeft.Send(MemoryPeers.Message(2));
 
         late.Cut();
         Assert.Equal(1ul, (await left.Handler.SkipToAsync<IncomingMessage>()).What.Header.TransactionId);
-        toLeft.Send(TestCluster.Message(3));
+        toLeft.Send(MemoryPeers.Message(3));
 
         Assert.Equal(2ul, (await left.Handler.SkipToAsync<IncomingMessage>()).What.Header.TransactionId);
         Assert.Equal(3ul, (await left.Handler.SkipToAsync<IncomingMessage>()).What.Header.TransactionId);
@@ -110,16 +110,16 @@ public sealed class MeetingTests
         await using var left = await MeetingEnd.StartAsync(network, Quick, rank: 0, port: 3300);
         var first = await MeetingEnd.StartAsync(network, Quick, rank: 1, port: 3301);
         var toRight = left.Connect(first.Address);
-        toRight.Send(TestCluster.Message(1));
+        toRight.Send(MemoryPeers.Message(1));
         await first.Handler.SkipToAsync<IncomingMessage>();
 
         await first.DisposeAsync();
         await using var second = await MeetingEnd.StartAsync(network, Quick, rank: 1, port: 3301);
-        second.Connect(left.Address).Send(TestCluster.Message(2));
+        second.Connect(left.Address).Send(MemoryPeers.Message(2));
 
         await left.Handler.SkipToAsync<RecordingHandler.SessionLost>();
         Assert.Equal(2ul, (await left.Handler.SkipToAsync<IncomingMessage>()).What.Header.TransactionId);
-        Assert.True(toRight.Send(TestCluster.Message(3)));
+        Assert.True(toRight.Send(MemoryPeers.Message(3)));
         Assert.Equal(3ul, (await second.Handler.SkipToAsync<IncomingMessage>()).What.Header.TransactionId);
     }
 
@@ -135,7 +135,7 @@ public sealed class MeetingTests
         var connected = left.Connect(right.Address);
 
         Assert.Same(accepted, connected);
-        Assert.True(connected.Send(TestCluster.Message(1)));
+        Assert.True(connected.Send(MemoryPeers.Message(1)));
         await right.Handler.SkipToAsync<IncomingMessage>();
     }
 

@@ -38,7 +38,7 @@ public sealed class SilenceTests
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
         var (accepted, _) = await ends.ServerHandler.NextWithConnectionAsync<RecordingHandler.Ready>();
 
-        (direction == 0 ? connection : accepted).Send(TestCluster.Message(1) with { Data = new byte[5000] });
+        (direction == 0 ? connection : accepted).Send(MemoryPeers.Message(1) with { Data = new byte[5000] });
         time.Resume();
 
         var closed = await (direction == 0 ? ends.ServerHandler : ends.ClientHandler).NextAsync<RecordingHandler.Closed>();
@@ -101,13 +101,13 @@ public sealed class SilenceTests
         var connection = ends.Connect();
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
         var bytes = new byte[100_000];
-        Assert.True(connection.Send(TestCluster.Message(1) with { Data = bytes }));
+        Assert.True(connection.Send(MemoryPeers.Message(1) with { Data = bytes }));
         var sent = 1;
         await entered.Task; // That message has left the outbox, which holds 39 more even if the writer stalls from now on.
 
         for (var attempt = 0; attempt < 20_000; attempt++)
         {
-            if (connection.Send(TestCluster.Message(sent + 1) with { Data = bytes }))
+            if (connection.Send(MemoryPeers.Message(sent + 1) with { Data = bytes }))
             {
                 sent++;
             }
@@ -139,7 +139,7 @@ public sealed class SilenceTests
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
         for (var number = 1; number <= 100; number++)
         {
-            connection.Send(TestCluster.Message(number) with { Data = new byte[100_000] });
+            connection.Send(MemoryPeers.Message(number) with { Data = new byte[100_000] });
         }
 
         connection.Close("enough");
@@ -156,7 +156,7 @@ public sealed class SilenceTests
             OnMessage = (_, _) => throw new WireFormatException("nonsense", 3),
         });
 
-        ends.Connect().Send(TestCluster.Message(1));
+        ends.Connect().Send(MemoryPeers.Message(1));
 
         Assert.Equal(CloseKind.WireError, (await ends.ServerHandler.SkipToAsync<RecordingHandler.Closed>()).What.Reason.Kind);
     }
@@ -171,10 +171,10 @@ public sealed class SilenceTests
         });
         var other = ends.Connect();
 
-        ends.Connect().Send(TestCluster.Message(13));
+        ends.Connect().Send(MemoryPeers.Message(13));
 
         Assert.Equal(CloseKind.HandlerFailed, (await ends.ServerHandler.SkipToAsync<RecordingHandler.Closed>()).What.Reason.Kind);
-        other.Send(TestCluster.Message(1));
+        other.Send(MemoryPeers.Message(1));
         Assert.Equal(1ul, (await ends.ServerHandler.SkipToAsync<IncomingMessage>()).What.Header.TransactionId);
     }
 }

@@ -22,7 +22,7 @@ internal sealed class TestEndpoints : IAsyncDisposable
             new LocalEntity(EntityType.Client, EntityAddressVector.Empty, Nonce: 99),
             options, client, time, NullLogger<MessengerEndpoint>.Instance);
         Keys = new MemoryKeyServer(KeyType.Aes256k, new Random(2));
-        AdminKey = Keys.Add(TestCluster.Admin, KeyType.Aes256k, (EntityType.Monitor, "allow *"), (EntityType.Manager, "allow r"));
+        AdminKey = Keys.Add(MemoryPeers.Admin, KeyType.Aes256k, (EntityType.Monitor, "allow *"), (EntityType.Manager, "allow r"));
     }
 
     public MessengerEndpoint Server { get; }
@@ -74,7 +74,7 @@ internal sealed class TestEndpoints : IAsyncDisposable
     public ConnectOptions Options(PeerPolicy policy, ConnectionMode mode = ConnectionMode.Secure) => new(
         EntityType.Monitor,
         policy,
-        () => new CephxMonitorAuthenticator(TestCluster.Admin, AdminKey, EntityType.Monitor, earlier: null, Fill),
+        () => new CephxMonitorAuthenticator(MemoryPeers.Admin, AdminKey, EntityType.Monitor, earlier: null, Fill),
         ClientHandler)
     {
         Modes = [mode],

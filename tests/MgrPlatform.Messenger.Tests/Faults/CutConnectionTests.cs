@@ -81,7 +81,7 @@ public sealed class CutConnectionTests
 
         for (var number = 1; number <= Count; number++)
         {
-            Assert.True(connection.Send(TestCluster.Message(number) with { Data = new byte[random.Next(2000)] }));
+            Assert.True(connection.Send(MemoryPeers.Message(number) with { Data = new byte[random.Next(2000)] }));
             if (random.Next(20) == 0)
             {
                 await Task.Yield();
@@ -106,7 +106,7 @@ public sealed class CutConnectionTests
         {
             OnMessage = static (connection, message) =>
             {
-                Assert.True(connection.Send(TestCluster.Message((int)message.Header.TransactionId)));
+                Assert.True(connection.Send(MemoryPeers.Message((int)message.Header.TransactionId)));
                 return ValueTask.CompletedTask;
             },
         };
@@ -117,7 +117,7 @@ public sealed class CutConnectionTests
         var connection = ends.Connect(PeerPolicy.Lossless, mode);
         for (var number = 1; number <= Messages; number++)
         {
-            Assert.True(connection.Send(TestCluster.Message(number)));
+            Assert.True(connection.Send(MemoryPeers.Message(number)));
         }
 
         for (var number = 1; number <= Messages; number++)

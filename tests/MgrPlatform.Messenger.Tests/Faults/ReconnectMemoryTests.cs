@@ -29,7 +29,7 @@ public sealed class ReconnectMemoryTests
             // What is sent breaks each connection once; the next one repeats it and breaks at the one after.
             for (var last = proxy.Connections + AnHourOfReconnects; proxy.Connections < last;)
             {
-                Assert.True(connection.Send(TestCluster.Message(++number) with { Data = new byte[1000] }));
+                Assert.True(connection.Send(MemoryPeers.Message(++number) with { Data = new byte[1000] }));
                 Assert.Equal((ulong)number, (await ends.ServerHandler.SkipToAsync<IncomingMessage>()).What.Header.TransactionId);
                 ends.ClientHandler.Forget();
             }

@@ -17,33 +17,33 @@ public sealed class ConnectionTests
     [InlineData(4096)]
     public void Messages_arrive_in_order_however_the_bytes_are_cut(int piece)
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         var tickets = cluster.LogIn();
-        var session = TestCluster.NewSession(isLossy: true);
+        var session = MemoryPeers.NewSession(isLossy: true);
         for (var number = 1; number <= 20; number++)
         {
-            session.TryEnqueue(TestCluster.Message(number));
+            session.TryEnqueue(MemoryPeers.Message(number));
         }
 
         var (client, server) = cluster.ManagerConnection(ConnectionMode.Secure, tickets, session);
         using var link = new MemoryLink(client, server, cluster.Decide) { Piece = piece };
         link.Run();
 
-        Assert.Equal(Enumerable.Range(1, 20), TestCluster.Numbers(link.ServerEffects));
+        Assert.Equal(Enumerable.Range(1, 20), MemoryPeers.Numbers(link.ServerEffects));
     }
 
     [Fact]
     public void A_lossy_session_keeps_nothing_and_is_not_acknowledged()
     {
-        var cluster = new TestCluster();
-        var session = TestCluster.NewSession(isLossy: true);
-        session.TryEnqueue(TestCluster.Message(1));
+        var cluster = new MemoryPeers();
+        var session = MemoryPeers.NewSession(isLossy: true);
+        session.TryEnqueue(MemoryPeers.Message(1));
         var (client, server) = cluster.ManagerConnection(ConnectionMode.Crc, cluster.LogIn(), session);
         using var link = cluster.Connect(client, server);
         link.Run();
         var before = link.ServerBytes;
 
-        session.TryEnqueue(TestCluster.Message(2));
+        session.TryEnqueue(MemoryPeers.Message(2));
         link.Run();
 
         Assert.Equal(0, session.Held);
@@ -53,7 +53,7 @@ public sealed class ConnectionTests
     [Fact]
     public void A_client_without_an_address_of_its_own_uses_the_one_that_the_server_sees()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         using var link = cluster.Login(ConnectionMode.Crc).Link;
 
         link.Run();
@@ -96,9 +96,9 @@ public sealed class ConnectionTests
     [Fact]
     public void A_server_of_the_wrong_entity_type_is_refused()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         var tickets = cluster.LogIn();
-        var (client, server) = cluster.ManagerConnection(ConnectionMode.Crc, tickets, TestCluster.NewSession(isLossy: true));
+        var (client, server) = cluster.ManagerConnection(ConnectionMode.Crc, tickets, MemoryPeers.NewSession(isLossy: true));
         server.Dispose();
         var osd = cluster.ServerFor(cluster.Manager with { Type = EntityType.Osd }, new NoneServerAuthenticator(_ => 1));
         using var link = cluster.Connect(client, osd);
@@ -113,12 +113,12 @@ public sealed class ConnectionTests
     [Fact]
     public void A_client_that_targets_an_old_nonce_of_the_server_is_refused()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         var tickets = cluster.LogIn();
         var authenticator = new CephxServiceAuthenticator(
             tickets.GlobalId, tickets.Services[EntityType.Manager], cluster.Random.NextBytes);
-        var earlier = cluster.Manager with { Addresses = TestCluster.Address(6800, nonce: 76) };
-        var client = cluster.ClientFor(earlier, ConnectionMode.Crc, authenticator, TestCluster.NewSession(isLossy: true), PeerPolicy.Lossy);
+        var earlier = cluster.Manager with { Addresses = MemoryPeers.Address(6800, nonce: 76) };
+        var client = cluster.ClientFor(earlier, ConnectionMode.Crc, authenticator, MemoryPeers.NewSession(isLossy: true), PeerPolicy.Lossy);
         using var link = cluster.Connect(client, cluster.ServerFor(cluster.Manager, cluster.ManagerVerifier()));
 
         link.Run();
@@ -129,7 +129,7 @@ public sealed class ConnectionTests
     [Fact]
     public void Missing_features_are_named_to_both_sides()
     {
-        var cluster = new TestCluster { ServerPolicy = new PeerPolicy(IsLossy: true, Features.ServerSquid) };
+        var cluster = new MemoryPeers { ServerPolicy = new PeerPolicy(IsLossy: true, Features.ServerSquid) };
         using var link = cluster.Login(ConnectionMode.Crc).Link;
 
         link.Run();
@@ -141,7 +141,7 @@ public sealed class ConnectionTests
     [Fact]
     public void A_tampered_banner_fails_the_signature_check()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
 
         // It has no checksum of its own, and one feature more or less reads as well.
         var client = cluster.Login(ConnectionMode.Crc);
@@ -157,7 +157,7 @@ public sealed class ConnectionTests
     [Fact]
     public void A_peer_that_repeats_auth_requests_endlessly_is_disconnected()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         using var server = cluster.ServerFor(cluster.Monitor, new NoneServerAuthenticator(_ => 1));
         var output = new ArrayBufferWriter<byte>();
         server.Start(output);
@@ -180,7 +180,7 @@ public sealed class ConnectionTests
     [Fact]
     public void A_message_before_the_session_is_open_closes_the_connection()
     {
-        var cluster = new TestCluster();
+        var cluster = new MemoryPeers();
         using var server = cluster.ServerFor(cluster.Monitor, new NoneServerAuthenticator(_ => 1));
         var output = new ArrayBufferWriter<byte>();
         server.Start(output);
@@ -204,7 +204,7 @@ public sealed class ConnectionTests
         {
             for (var number = 1; number <= 1000; number++)
             {
-                client.Session!.TryEnqueue(TestCluster.Message(number));
+                client.Session!.TryEnqueue(MemoryPeers.Message(number));
             }
 
             client.Send(toServer, int.MaxValue);
@@ -219,14 +219,14 @@ public sealed class ConnectionTests
             }
 
             all.AddRange(part);
-            Assert.Equal(Enumerable.Range(1, 1000), TestCluster.Numbers(all));
+            Assert.Equal(Enumerable.Range(1, 1000), MemoryPeers.Numbers(all));
         }
     }
 
     private static (ClientMachine, ServerMachine, ArrayBufferWriter<byte> ToServer, ArrayBufferWriter<byte> ToClient) Established()
     {
-        var cluster = new TestCluster();
-        var (client, server) = cluster.ManagerConnection(ConnectionMode.Secure, cluster.LogIn(), TestCluster.NewSession(isLossy: true));
+        var cluster = new MemoryPeers();
+        var (client, server) = cluster.ManagerConnection(ConnectionMode.Secure, cluster.LogIn(), MemoryPeers.NewSession(isLossy: true));
         var link = cluster.Connect(client, server); // Not disposed: the machines go on without it.
         link.Run();
         return (client, server, new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());

@@ -61,15 +61,15 @@ public sealed class LosslessSessionTests
         run.Connect(int.MaxValue, int.MaxValue);
         run.ForgetServerSessions();
 
-        Assert.True(run.ClientSession.TryEnqueue(TestCluster.Message(99)));
+        Assert.True(run.ClientSession.TryEnqueue(MemoryPeers.Message(99)));
         run.Connect(int.MaxValue, int.MaxValue);
 
         Assert.Single(run.ClientEffects.OfType<ConnectionEffect.SessionLost>());
         Assert.Equal(2, run.ClientEffects.OfType<ConnectionEffect.Ready>().Count());
-        Assert.DoesNotContain(99, TestCluster.Numbers(run.ServerEffects));
-        Assert.True(run.ClientSession.TryEnqueue(TestCluster.Message(100)));
+        Assert.DoesNotContain(99, MemoryPeers.Numbers(run.ServerEffects));
+        Assert.True(run.ClientSession.TryEnqueue(MemoryPeers.Message(100)));
         run.Connect(int.MaxValue, int.MaxValue);
-        Assert.Equal(100, TestCluster.Numbers(run.ServerEffects).Last());
+        Assert.Equal(100, MemoryPeers.Numbers(run.ServerEffects).Last());
     }
 
     [Fact]
@@ -89,11 +89,11 @@ public sealed class LosslessSessionTests
         var run = new Run(ConnectionMode.Crc) { IsStillBusy = true };
         run.Connect(int.MaxValue, int.MaxValue);
         Assert.NotEqual(0, run.ServerSession.Held);
-        Assert.Equal(MessagesEachWay, TestCluster.Numbers(run.ClientEffects).Count());
+        Assert.Equal(MessagesEachWay, MemoryPeers.Numbers(run.ClientEffects).Count());
 
         for (var number = MessagesEachWay + 1; number <= 100; number++)
         {
-            run.ServerSession.TryEnqueue(TestCluster.Message(number));
+            run.ServerSession.TryEnqueue(MemoryPeers.Message(number));
         }
 
         run.Connect(int.MaxValue, int.MaxValue);
@@ -128,8 +128,8 @@ public sealed class LosslessSessionTests
     public void Resuming_with_an_impossible_sequence_number_is_a_format_error(ulong received)
     {
         var session = new Session(isLossy: false, SessionLimits.Default);
-        session.TryEnqueue(TestCluster.Message(1));
-        session.TryEnqueue(TestCluster.Message(2));
+        session.TryEnqueue(MemoryPeers.Message(1));
+        session.TryEnqueue(MemoryPeers.Message(2));
         session.TryTake(out _);
         session.TryTake(out _);
         session.Acknowledge(1);
@@ -144,9 +144,9 @@ public sealed class LosslessSessionTests
     {
         var session = new Session(isLossy: false, new SessionLimits(Messages: 2, Bytes: 1000));
 
-        Assert.True(session.TryEnqueue(TestCluster.Message(1)));
-        Assert.True(session.TryEnqueue(TestCluster.Message(2)));
-        Assert.False(session.TryEnqueue(TestCluster.Message(3)));
+        Assert.True(session.TryEnqueue(MemoryPeers.Message(1)));
+        Assert.True(session.TryEnqueue(MemoryPeers.Message(2)));
+        Assert.False(session.TryEnqueue(MemoryPeers.Message(3)));
     }
 
     [Fact]
@@ -154,40 +154,40 @@ public sealed class LosslessSessionTests
     {
         var session = new Session(isLossy: false, new SessionLimits(Messages: 10, Bytes: 5));
 
-        Assert.True(session.TryEnqueue(TestCluster.Message(1)));
-        Assert.False(session.TryEnqueue(TestCluster.Message(2)));
+        Assert.True(session.TryEnqueue(MemoryPeers.Message(1)));
+        Assert.False(session.TryEnqueue(MemoryPeers.Message(2)));
     }
 
     /// <summary>A client and a server that keep a session over several links, with messages waiting at both ends from the start.</summary>
     private sealed class Run
     {
         private readonly ConnectionMode _mode;
-        private readonly TestCluster _cluster;
+        private readonly MemoryPeers _cluster;
         private readonly ClientTickets _tickets;
         private bool _serverQueued;
 
         public Run(ConnectionMode mode)
-            : this(mode, new TestCluster())
+            : this(mode, new MemoryPeers())
         {
         }
 
-        private Run(ConnectionMode mode, TestCluster cluster)
+        private Run(ConnectionMode mode, MemoryPeers cluster)
             : this(mode, cluster, cluster.LogIn())
         {
         }
 
-        private Run(ConnectionMode mode, TestCluster cluster, ClientTickets tickets)
+        private Run(ConnectionMode mode, MemoryPeers cluster, ClientTickets tickets)
         {
             _mode = mode;
             _cluster = cluster;
             _tickets = tickets;
             _cluster.ServerPolicy = PeerPolicy.Lossless;
-            _cluster.Client = _cluster.Client with { Addresses = TestCluster.Address(5000, nonce: 5) };
+            _cluster.Client = _cluster.Client with { Addresses = MemoryPeers.Address(5000, nonce: 5) };
             var sessions = new SessionTable(_cluster.Client, SessionLimits.Default, capacity: 10, _cluster.Random.NextBytes);
             ClientSession = sessions.Connect(_cluster.Manager.Addresses, name: null);
             for (var number = 1; number <= MessagesEachWay; number++)
             {
-                ClientSession.TryEnqueue(TestCluster.Message(number));
+                ClientSession.TryEnqueue(MemoryPeers.Message(number));
             }
         }
 
@@ -244,8 +244,8 @@ public sealed class LosslessSessionTests
 
         public void Check(string what)
         {
-            Assert.True(Enumerable.Range(1, MessagesEachWay).SequenceEqual(TestCluster.Numbers(ServerEffects)), what);
-            Assert.True(Enumerable.Range(1, MessagesEachWay).SequenceEqual(TestCluster.Numbers(ClientEffects)), what);
+            Assert.True(Enumerable.Range(1, MessagesEachWay).SequenceEqual(MemoryPeers.Numbers(ServerEffects)), what);
+            Assert.True(Enumerable.Range(1, MessagesEachWay).SequenceEqual(MemoryPeers.Numbers(ClientEffects)), what);
             Assert.True(ClientSession.Held == 0 && ServerSession.Held == 0, $"{what}: not all is acknowledged");
             Assert.DoesNotContain(ClientEffects, effect => effect is ConnectionEffect.SessionLost or ConnectionEffect.Refused);
         }
@@ -261,7 +261,7 @@ public sealed class LosslessSessionTests
                     _serverQueued = true;
                     for (var number = 1; number <= MessagesEachWay; number++)
                     {
-                        ServerSession.TryEnqueue(TestCluster.Message(number));
+                        ServerSession.TryEnqueue(MemoryPeers.Message(number));
                     }
                 }
             }

@@ -45,7 +45,7 @@ public sealed class RetryTests
     public void After_Wait_the_client_abandons_its_attempt_and_keeps_its_session()
     {
         var (session, cluster, tickets) = Open();
-        session.TryEnqueue(TestCluster.Message(9));
+        session.TryEnqueue(MemoryPeers.Message(9));
         using (var link = Again(cluster, session, tickets, _ => new SessionDecision.Wait()))
         {
             link.Run();
@@ -55,26 +55,26 @@ public sealed class RetryTests
         using var next = Again(cluster, session, tickets, _ => null);
         next.Run();
 
-        Assert.Equal([9], TestCluster.Numbers(next.ServerEffects));
+        Assert.Equal([9], MemoryPeers.Numbers(next.ServerEffects));
     }
 
     [Fact]
     public void After_a_partial_reset_the_client_keeps_its_session_and_resends_its_messages()
     {
         var (session, cluster, tickets) = Open();
-        session.TryEnqueue(TestCluster.Message(9));
+        session.TryEnqueue(MemoryPeers.Message(9));
         using var link = Again(cluster, session, tickets, _ => new SessionDecision.Reset(Full: false));
 
         link.Run();
 
-        Assert.Equal([9], TestCluster.Numbers(link.ServerEffects));
+        Assert.Equal([9], MemoryPeers.Numbers(link.ServerEffects));
         Assert.DoesNotContain(link.ClientEffects, effect => effect is ConnectionEffect.SessionLost);
     }
 
-    private static (Session Session, TestCluster Cluster, ClientTickets Tickets) Open()
+    private static (Session Session, MemoryPeers Cluster, ClientTickets Tickets) Open()
     {
-        var cluster = new TestCluster { ServerPolicy = PeerPolicy.Lossless };
-        cluster.Client = cluster.Client with { Addresses = TestCluster.Address(5000, nonce: 5) };
+        var cluster = new MemoryPeers { ServerPolicy = PeerPolicy.Lossless };
+        cluster.Client = cluster.Client with { Addresses = MemoryPeers.Address(5000, nonce: 5) };
         var tickets = cluster.LogIn();
         var session = new SessionTable(cluster.Client, SessionLimits.Default, capacity: 1, cluster.Random.NextBytes)
             .Connect(cluster.Manager.Addresses, name: null);
@@ -86,7 +86,7 @@ public sealed class RetryTests
 
     /// <summary>A further connection; the test answers for the server where it wants to.</summary>
     private static MemoryLink Again(
-        TestCluster cluster, Session session, ClientTickets tickets, Func<SessionReconnect, SessionDecision?> reply)
+        MemoryPeers cluster, Session session, ClientTickets tickets, Func<SessionReconnect, SessionDecision?> reply)
     {
         var (client, server) = cluster.ManagerConnection(ConnectionMode.Crc, tickets, session);
         return new MemoryLink(

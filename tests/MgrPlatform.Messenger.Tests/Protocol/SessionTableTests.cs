@@ -7,9 +7,9 @@ namespace MgrPlatform.Messenger.Tests.Protocol;
 
 public sealed class SessionTableTests
 {
-    private static readonly LocalEntity Us = new(EntityType.Monitor, TestCluster.Address(3301, nonce: 0), 0, Number: 1);
-    private static readonly EntityAddressVector Lower = TestCluster.Address(3300, nonce: 0);
-    private static readonly EntityAddressVector Higher = TestCluster.Address(3302, nonce: 0);
+    private static readonly LocalEntity Us = new(EntityType.Monitor, MemoryPeers.Address(3301, nonce: 0), 0, Number: 1);
+    private static readonly EntityAddressVector Lower = MemoryPeers.Address(3300, nonce: 0);
+    private static readonly EntityAddressVector Higher = MemoryPeers.Address(3302, nonce: 0);
     private static readonly EntityName Name = new(EntityType.Monitor, "");
 
     private readonly SessionTable _table = new(Us, SessionLimits.Default, capacity: 3, new Random(1).NextBytes);
@@ -130,10 +130,10 @@ public sealed class SessionTableTests
     {
         for (var port = 1; port <= 3; port++)
         {
-            Assert.False(Open(TestCluster.Address(port, nonce: 1), cookie: 5, global: 1).Session.IsLossy);
+            Assert.False(Open(MemoryPeers.Address(port, nonce: 1), cookie: 5, global: 1).Session.IsLossy);
         }
 
-        Assert.True(Open(TestCluster.Address(4, nonce: 1), cookie: 5, global: 1).Session.IsLossy);
+        Assert.True(Open(MemoryPeers.Address(4, nonce: 1), cookie: 5, global: 1).Session.IsLossy);
         Assert.Equal(3, _table.Count);
     }
 

@@ -12,7 +12,7 @@ public sealed class MonitorKeyRotationTests
     [Fact]
     public void A_monitor_uses_the_newer_key_and_accepts_an_older_one_only_from_its_own_file()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var database = cluster.Leader.Core.Keys;
         var stored = database.Entities[MonitorMkfs.MonitorsName].Key;
         var older = CephxKey.Create(KeyType.Aes, stored.Created with { Seconds = 1 }, static bytes => bytes.Fill(1));
@@ -26,7 +26,7 @@ public sealed class MonitorKeyRotationTests
     [Fact]
     public void The_key_is_not_rotated_while_a_monitor_could_miss_it()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Kill("c");
         cluster.Until(() => cluster.Monitors["a"].Context is { Quorum.Count: 2, IsWriteable: true });
 

@@ -11,7 +11,7 @@ public sealed class AddedMonitorsTests
     [Fact]
     public void A_cluster_grows_from_one_monitor_to_two_and_then_three()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         cluster.Connect("a").Run("config-key set", "key", "k", "val", "v");
 
         Assert.EndsWith("there is no quorum until it is started", Add(cluster, "b", 1).Status, StringComparison.Ordinal);
@@ -29,13 +29,13 @@ public sealed class AddedMonitorsTests
     [Fact]
     public void A_monitor_that_formed_its_own_cluster_with_the_same_fsid_cannot_join()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         cluster.Pass(TimeSpan.FromSeconds(1));
         var alone = cluster.Leader.Context.MonMap with
         {
             Epoch = 0, Created = cluster.Wall, Monitors = new OrderedDictionary<string, MonInfo>(), Ranks = [],
         };
-        cluster.Add("b", MonitorMkfs.Add(alone, "b", TestCluster.Address(1), cluster.Wall), TestCluster.Address(1));
+        cluster.Add("b", MonitorMkfs.Add(alone, "b", TestQuorum.Address(1), cluster.Wall), TestQuorum.Address(1));
         cluster.Give("b", new MonitorInput.Started([]));
         cluster.Until(() => cluster.Monitors["b"].Context.IsWriteable);
         for (var i = 0; i < 30; i++)
@@ -55,7 +55,7 @@ public sealed class AddedMonitorsTests
     [Fact]
     public void Adding_a_monitor_is_refused_if_it_would_break_the_quorum()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         cluster.Kill("c");
         cluster.Until(() => cluster.Monitors["a"].Context is { IsReadable: true, Quorum.Count: 2 });
@@ -73,18 +73,18 @@ public sealed class AddedMonitorsTests
     [InlineData("mon set-addrs", "addrs", "v2:0.0.0.0:3300")]
     public void No_member_gets_an_address_at_which_it_cannot_be_reached(string command, string argument, string address)
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
 
         Assert.Equal(-22, cluster.Connect("a").Run(command, "name", command == "mon add" ? "b" : "a", argument, address).Code);
         Assert.Equal(1u, cluster.Leader.Context.MonMap.Epoch);
     }
 
-    private static (int Code, string Status, string Output) Add(TestCluster cluster, string name, int number) =>
-        cluster.Connect("a").Run("mon add", "name", name, "addr", TestCluster.Address(number).ToString());
+    private static (int Code, string Status, string Output) Add(TestQuorum cluster, string name, int number) =>
+        cluster.Connect("a").Run("mon add", "name", name, "addr", TestQuorum.Address(number).ToString());
 
-    private static void Start(TestCluster cluster, string name, int number)
+    private static void Start(TestQuorum cluster, string name, int number)
     {
-        cluster.Add(name, cluster.Monitors["a"].Context.MonMap with { Epoch = 0 }, TestCluster.Address(number));
+        cluster.Add(name, cluster.Monitors["a"].Context.MonMap with { Epoch = 0 }, TestQuorum.Address(number));
         cluster.Give(name, new MonitorInput.Started([]));
     }
 }

@@ -18,7 +18,7 @@ public sealed class BrokenLinkTests
     [InlineData("b", "c", "a", true)]
     public void Health_names_a_broken_link_until_it_is_repaired(string one, string other, string third, bool isCutBothWays)
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Cuts.UnionWith(isCutBothWays ? [(one, other), (other, one)] : [(one, other)]);
         Assert.DoesNotContain("MON_NETSPLIT", HealthAfter(cluster, 6, third), StringComparison.Ordinal);
 
@@ -34,7 +34,7 @@ public sealed class BrokenLinkTests
     [Fact]
     public void Health_names_a_flapping_link_also_while_it_is_up()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         for (var flap = 0; flap < 4; flap++)
         {
             cluster.Cuts.UnionWith([("a", "b"), ("b", "a")]);
@@ -49,7 +49,7 @@ public sealed class BrokenLinkTests
     [Fact]
     public void A_monitor_that_is_left_out_logs_the_link_once()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Cuts.UnionWith([("a", "b"), ("b", "a")]);
         cluster.Pass(TimeSpan.FromSeconds(15));
         List<MonitorEffect.Report> log = [];
@@ -64,7 +64,7 @@ public sealed class BrokenLinkTests
     [Fact]
     public void A_stopped_monitor_is_not_a_broken_link()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Kill("a");
 
         var health = HealthAfter(cluster, 15, "c");
@@ -86,7 +86,7 @@ public sealed class BrokenLinkTests
         Assert.Equal(stored, MessageCodec.EncodeFront(WireMapping.ToWire(ping, EntityAddressVector.Empty), Features.Default).ToArray());
     }
 
-    private static string HealthAfter(TestCluster cluster, int seconds, string monitor)
+    private static string HealthAfter(TestQuorum cluster, int seconds, string monitor)
     {
         cluster.Pass(TimeSpan.FromSeconds(seconds));
         return cluster.Connect(monitor).Run("health", "detail", "detail").Output;

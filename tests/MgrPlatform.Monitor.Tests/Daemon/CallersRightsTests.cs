@@ -23,10 +23,10 @@ public sealed class CallersRightsTests
     [InlineData("c")]
     public void A_read_only_client_cannot_add_a_monitor_to_the_monmap(string at)
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var reader = cluster.Connect(at, "client.reader", "allow r");
 
-        reader.Send(new MMonJoin(0, TestCluster.Fsid, "mine", TestCluster.Address(66), Nowhere, false));
+        reader.Send(new MMonJoin(0, TestQuorum.Fsid, "mine", TestQuorum.Address(66), Nowhere, false));
         cluster.Pass(TimeSpan.FromSeconds(2));
 
         Assert.Equal(["a", "b", "c"], cluster.Leader.Service<MonmapService>().Map.Monitors.Keys);
@@ -35,16 +35,16 @@ public sealed class CallersRightsTests
     [Fact]
     public void An_osd_whose_key_may_only_read_changes_nothing_in_the_map()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var admin = cluster.Connect("a");
         admin.Run("osd new", "uuid", "3f6b1b7e-5b3d-4d55-a3f8-0c6a1ac1d0aa");
         var before = cluster.Leader.Service<OsdMapService>().Map.Epoch;
 
-        cluster.Connect("a", "osd.0", "allow r").Send(new MOSDMarkMeDead(before, TestCluster.Fsid, 0, before));
+        cluster.Connect("a", "osd.0", "allow r").Send(new MOSDMarkMeDead(before, TestQuorum.Fsid, 0, before));
         cluster.Pass(TimeSpan.FromSeconds(2));
         Assert.Equal(before, cluster.Leader.Service<OsdMapService>().Map.Epoch);
 
-        cluster.Connect("a", "osd.0", "allow profile osd").Send(new MOSDMarkMeDead(before, TestCluster.Fsid, 0, before));
+        cluster.Connect("a", "osd.0", "allow profile osd").Send(new MOSDMarkMeDead(before, TestQuorum.Fsid, 0, before));
         cluster.Pass(TimeSpan.FromSeconds(2));
         Assert.NotEqual(before, cluster.Leader.Service<OsdMapService>().Map.Epoch);
     }
@@ -58,7 +58,7 @@ public sealed class CallersRightsTests
     [InlineData("allow r", -1)]
     public void A_client_that_can_write_to_a_pool_can_create_self_managed_snapshots_in_it(string osdCaps, int code)
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var admin = cluster.Connect("a");
         admin.Run("osd pool create", "pool", "p");
         admin.Run("osd pool create", "pool", "q");
@@ -68,7 +68,7 @@ public sealed class CallersRightsTests
         });
         var client = cluster.Connect("a", "client.x", "profile rbd");
 
-        client.Send(new MPoolOp(0, TestCluster.Fsid, 1, CreateSelfManagedSnap, 0, "", -1));
+        client.Send(new MPoolOp(0, TestQuorum.Fsid, 1, CreateSelfManagedSnap, 0, "", -1));
         cluster.Pass(TimeSpan.FromSeconds(1));
 
         Assert.Equal(code, Assert.Single(client.All<MPoolOpReply>()).Result);
@@ -84,7 +84,7 @@ public sealed class CallersRightsTests
     [InlineData("bootstrap-rbd", "client.q", -13, "mon", "profile rbd", "osd", "allow *")]
     public void A_bootstrap_key_creates_only_the_keys_of_its_profile(string profile, string entity, int code, params string[] caps)
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = cluster.Connect("a", $"client.{profile}", $"allow profile {profile}");
 
         var reply = client.Run(new Dictionary<string, object>
@@ -106,7 +106,7 @@ public sealed class CallersRightsTests
     [InlineData("role-definer", """{"prefix":"auth used-pending","entity":"client.admin","made":1}""")]
     public void A_profile_grants_only_its_commands_with_the_arguments_that_the_handler_reads(string profile, string command)
     {
-        var client = new TestCluster(1).Start().Connect("a", "client.x", $"profile {profile}");
+        var client = new TestQuorum(1).Start().Connect("a", "client.x", $"profile {profile}");
 
         Assert.Equal(-Errno.AccessDenied, client.Run(JsonNode.Parse(command)!).Code);
     }
@@ -115,7 +115,7 @@ public sealed class CallersRightsTests
     public void A_bootstrap_key_must_confirm_the_purge_of_a_new_osd()
     {
         const string create = "osd new 3f6b1b7e-5b3d-4d55-a3f8-0c6a1ac1d0aa";
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var bootstrap = cluster.Connect("a", "client.x", "profile bootstrap-osd");
         bootstrap.Type(create);
 
@@ -129,7 +129,7 @@ public sealed class CallersRightsTests
     [InlineData("allow profile mgr", true)]
     public void Secrets_are_not_sent_to_subscribers_without_permission_to_read_them(string caps, bool mayRead)
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         cluster.Connect("a").Run("config-key set", "key", "mgr/password", "val", "secret");
         var client = cluster.Connect("a", "client.x", caps);
 
@@ -141,7 +141,7 @@ public sealed class CallersRightsTests
     [Fact]
     public void A_client_restricted_to_one_file_system_sees_only_that_one()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var admin = cluster.Connect("a");
         foreach (var name in (string[])["f", "g"])
         {

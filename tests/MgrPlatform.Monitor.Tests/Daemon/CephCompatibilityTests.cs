@@ -15,7 +15,7 @@ public sealed class CephCompatibilityTests
 {
     private const string FirstUuid = "11111111-1111-1111-1111-111111111111";
     private const string SecondUuid = "22222222-2222-2222-2222-222222222222";
-    private readonly TestCluster _cluster = new TestCluster(1).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(1).Start();
     private readonly TestClient _admin;
 
     public CephCompatibilityTests()
@@ -175,7 +175,7 @@ public sealed class CephCompatibilityTests
     public void A_command_that_is_nested_too_deeply_gets_a_short_error(int depth)
     {
         var command = $$"""{"prefix": "version", "x": {{new string('[', depth)}}{{new string(']', depth)}}}""";
-        var transaction = _admin.Send(new MMonCommand(0, TestCluster.Fsid, [command]));
+        var transaction = _admin.Send(new MMonCommand(0, TestQuorum.Fsid, [command]));
         _cluster.Settle();
 
         var (ack, told) = (_admin.Reply(transaction)!, Tell(command));
@@ -188,7 +188,7 @@ public sealed class CephCompatibilityTests
     {
         var report = JsonNode.Parse(_admin.Run("report").Output)!;
 
-        Assert.NotEqual(TestCluster.Fsid, (Guid)report["cluster_fingerprint"]!);
+        Assert.NotEqual(TestQuorum.Fsid, (Guid)report["cluster_fingerprint"]!);
         Assert.NotNull(report["commit"]);
         Assert.Equal(1, (int)report["auth"]!["first_committed"]!);
         Assert.True((int)report["paxos"]!["last_committed"]! > (int)report["paxos"]!["first_committed"]!);
@@ -219,7 +219,7 @@ public sealed class CephCompatibilityTests
 
     private MCommandReply Tell(string command)
     {
-        _admin.Send(new MCommand(TestCluster.Fsid, [command]));
+        _admin.Send(new MCommand(TestQuorum.Fsid, [command]));
         _cluster.Settle();
         return _admin.All<MCommandReply>()[^1];
     }

@@ -14,7 +14,7 @@ public sealed class EmergencyCipherTests
     public void The_option_admits_a_key_that_the_monmap_no_longer_allows(string option, bool isAdmitted)
     {
         var config = new MonitorOptions().Config.With(ConfigLevel.Startup, MonitorKeys.EmergencyCiphers.Name, option);
-        var cluster = new TestCluster(1, options: new MonitorOptions { Config = config }).Start();
+        var cluster = new TestQuorum(1, options: new MonitorOptions { Config = config }).Start();
         var admin = cluster.Connect("a");
         admin.Run(new Dictionary<string, object>
         {

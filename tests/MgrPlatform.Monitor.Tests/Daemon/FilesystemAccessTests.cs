@@ -8,7 +8,7 @@ public sealed class FilesystemAccessTests
 {
     private const string Tenant = "allow rw fsname=own";
 
-    private readonly TestCluster _cluster = new TestCluster(3).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(3).Start();
 
     public FilesystemAccessTests()
     {

@@ -45,7 +45,7 @@ public sealed class FirstCommitTests
         await using var monitor = await MonitorDaemon.StartAsync(
             options, new MemoryTransport(), new WithoutTimers(), log, TestContext.Current.CancellationToken);
 
-        Assert.Equal($"{TestCluster.Address(0)}", $"{monitor.Addresses}");
+        Assert.Equal($"{TestQuorum.Address(0)}", $"{monitor.Addresses}");
     }
 
     private sealed class WithoutTimers : TimeProvider

@@ -19,7 +19,7 @@ public sealed class GroupCommitTests : ILoopPressure
     [Fact]
     public void Writes_that_are_queued_together_share_one_commit()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = cluster.Connect("a");
         cluster.Pass(TimeSpan.FromSeconds(5));
         var before = LastCommitted();

@@ -30,7 +30,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
         var captured = CapturedMessages.Load();
         SortedDictionary<string, string> failures = new(StringComparer.Ordinal);
         var given = 0;
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var clients = Connect(cluster);
         for (var round = 0; round < (Setting("MGRP_HOSTILE_ROUNDS") ?? Rounds); round++)
         {
@@ -47,7 +47,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
                 if (Try(cluster, () => Give(cluster, clients[client], message)) is { } failure)
                 {
                     failures.TryAdd(failure.Where, $"{original.File}: {failure.What}");
-                    cluster = new TestCluster(3).Start();
+                    cluster = new TestQuorum(3).Start();
                     clients = Connect(cluster);
                 }
                 else if (!clients[client].IsOpen)
@@ -105,7 +105,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
     public void Commands_that_used_to_crash_a_monitor_are_refused(string command, string status)
     {
         var (cluster, client) = Inhabited();
-        var transaction = client.Send(new Wire.Messages.Commands.MMonCommand(0, TestCluster.Fsid, [command]));
+        var transaction = client.Send(new Wire.Messages.Commands.MMonCommand(0, TestQuorum.Fsid, [command]));
         cluster.Settle();
 
         var reply = client.Reply(transaction)!;
@@ -126,26 +126,26 @@ public sealed class HostileClientTests(ITestOutputHelper output)
         Assert.StartsWith("max_osd = 0 ", client.Run("osd getmaxosd").Output, StringComparison.Ordinal);
     }
 
-    private static List<TestClient> Connect(TestCluster cluster) =>
+    private static List<TestClient> Connect(TestQuorum cluster) =>
         [.. Names.Select((name, i) => cluster.Connect(((char)('a' + (i % 3))).ToString(), name))];
 
-    private static void Give(TestCluster cluster, TestClient client, Message message)
+    private static void Give(TestQuorum cluster, TestClient client, Message message)
     {
         client.Send(message);
         cluster.Settle();
         Assert.All(cluster.Monitors.Values, static monitor => Assert.True(monitor.IsRunning, $"it left: {monitor.Exit}"));
     }
 
-    private static void Ask(TestCluster cluster, TestClient client, string command, byte[] input)
+    private static void Ask(TestQuorum cluster, TestClient client, string command, byte[] input)
     {
-        client.Send(new Wire.Messages.Commands.MMonCommand(0, TestCluster.Fsid, [command]) { Data = input });
+        client.Send(new Wire.Messages.Commands.MMonCommand(0, TestQuorum.Fsid, [command]) { Data = input });
         cluster.Settle();
     }
 
     /// <summary>A monitor that knows something: an OSD in the tree, a pool, keys, settings, a file system.</summary>
-    private static (TestCluster Cluster, TestClient Client) Inhabited()
+    private static (TestQuorum Cluster, TestClient Client) Inhabited()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = cluster.Connect("a");
         client.Run("osd new", "uuid", "3f6b1b7e-5b3d-4d55-a3f8-0c6a1ac1d0aa");
         client.Run(new Dictionary<string, object>
@@ -178,7 +178,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
         }
     }
 
-    private static (string Where, string What)? Try(TestCluster cluster, Action act)
+    private static (string Where, string What)? Try(TestQuorum cluster, Action act)
     {
         try
         {

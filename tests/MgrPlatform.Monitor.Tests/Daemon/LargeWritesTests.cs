@@ -13,7 +13,7 @@ public sealed class LargeWritesTests
     [Fact]
     public void Many_large_writes_are_split_across_proposals_and_all_complete()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var clients = cluster.Monitors.Keys.Select(name => cluster.Connect(name)).ToList();
         var asked = clients.SelectMany((client, index) => Enumerable.Range(0, WritesPerClient).Select(number => (
             Client: client,
@@ -30,7 +30,7 @@ public sealed class LargeWritesTests
     [Fact]
     public void A_long_log_line_is_truncated_whatever_its_source()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var client = cluster.Connect("b");
         var longLine = new string('x', 1_000_000);
 
@@ -46,5 +46,5 @@ public sealed class LargeWritesTests
         new() { ["prefix"] = "config-key set", ["key"] = key, ["val"] = new string('v', size) };
 
     /// <summary>Of the values that the leader has brought to the quorum.</summary>
-    private static int Largest(TestCluster cluster) => cluster.Leader.Store.Read("paxos").Max(static entry => entry.Value.Length);
+    private static int Largest(TestQuorum cluster) => cluster.Leader.Store.Read("paxos").Max(static entry => entry.Value.Length);
 }

@@ -14,7 +14,7 @@ public sealed class LaterCommandTests
 {
     private const string Upgrade = "osd require-osd-release tentacle --yes-i-really-mean-it";
 
-    private readonly TestCluster _cluster = new TestCluster(1).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(1).Start();
     private readonly TestClient _admin;
 
     public LaterCommandTests() => _admin = _cluster.Connect("a");
@@ -71,7 +71,7 @@ public sealed class LaterCommandTests
         foreach (var (name, gid) in ((string, ulong)[])[("x", 5001), ("y", 5002)])
         {
             var manager = _cluster.Connect("a", $"mgr.{name}", "allow profile mgr", gid);
-            manager.Send(new MMgrBeacon { Fsid = TestCluster.Fsid, Name = name, Gid = gid });
+            manager.Send(new MMgrBeacon { Fsid = TestQuorum.Fsid, Name = name, Gid = gid });
             _cluster.Pass(TimeSpan.FromSeconds(1));
         }
 

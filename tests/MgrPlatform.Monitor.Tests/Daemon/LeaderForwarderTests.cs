@@ -27,8 +27,8 @@ public sealed class LeaderForwarderTests
     public LeaderForwarderTests()
     {
         var now = UTime.Zero;
-        var map = MonitorMkfs.NewMap(TestCluster.Fsid, KeyType.Aes, now);
-        map = MonitorMkfs.Add(MonitorMkfs.Add(map, "a", TestCluster.Address(0), now), "b", TestCluster.Address(1), now);
+        var map = MonitorMkfs.NewMap(TestQuorum.Fsid, KeyType.Aes, now);
+        map = MonitorMkfs.Add(MonitorMkfs.Add(map, "a", TestQuorum.Address(0), now), "b", TestQuorum.Address(1), now);
         _peon = new MonitorContext("b", new MonitorOptions(), new MemoryMonitorStore(), static bytes => bytes.Clear())
         {
             MonMap = map,
@@ -48,7 +48,7 @@ public sealed class LeaderForwarderTests
         const int Requests = 10_000;
         for (var i = 0; i < Requests; i++)
         {
-            _forwarder.Forward(Request(new MMonCommand(0, TestCluster.Fsid, ["{}"])));
+            _forwarder.Forward(Request(new MMonCommand(0, TestQuorum.Fsid, ["{}"])));
         }
 
         Assert.Equal(LeaderForwarder.MaxInFlight, Sent.Count);
@@ -66,10 +66,10 @@ public sealed class LeaderForwarderTests
     {
         for (var i = 0; i < LeaderForwarder.MaxInFlight; i++)
         {
-            _forwarder.Forward(Request(new MOSDFailure(1, TestCluster.Fsid, i, TestCluster.Address(9), 1, OsdFailureFlags.Failed, 30)));
+            _forwarder.Forward(Request(new MOSDFailure(1, TestQuorum.Fsid, i, TestQuorum.Address(9), 1, OsdFailureFlags.Failed, 30)));
         }
 
-        _forwarder.Forward(Request(new MMonCommand(0, TestCluster.Fsid, ["{}"])));
+        _forwarder.Forward(Request(new MMonCommand(0, TestQuorum.Fsid, ["{}"])));
 
         Assert.Equal(MessageType.MonCommand, Sent[^1].Request.Type);
     }
@@ -77,7 +77,7 @@ public sealed class LeaderForwarderTests
     private MonitorOperation Request(Message message)
     {
         var session = new MonitorSession(
-            ++_connections, new EntityName(EntityType.Client, "x"), 4100, TestCluster.Address(7), EntityAddress.None, Features.Default,
+            ++_connections, new EntityName(EntityType.Client, "x"), 4100, TestQuorum.Address(7), EntityAddress.None, Features.Default,
             MonitorCaps.AllowAll);
         _peon.Add(session);
         return new MonitorOperation(session, message, 1);

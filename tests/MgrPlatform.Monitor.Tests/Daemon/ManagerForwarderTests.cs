@@ -16,7 +16,7 @@ public sealed class ManagerForwarderTests
 {
     private const string Peon = "c";
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
-    private readonly TestCluster _cluster = new TestCluster(3).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(3).Start();
 
     private TestMonitor Monitor => _cluster.Monitors[Peon];
 
@@ -231,7 +231,7 @@ public sealed class ManagerForwarderTests
         {
             manager.Send(new MMgrBeacon
             {
-                Fsid = TestCluster.Fsid,
+                Fsid = TestQuorum.Fsid,
                 Name = name,
                 Gid = gid,
                 Available = isAvailable,

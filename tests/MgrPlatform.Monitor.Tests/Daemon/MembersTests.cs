@@ -11,7 +11,7 @@ public sealed class MembersTests
     [Fact]
     public void The_metadata_lists_every_monitor_including_one_that_joined_later()
     {
-        var cluster = new TestCluster(3);
+        var cluster = new TestQuorum(3);
         cluster.Monitors["c"].IsRunning = false;
         cluster.Start();
         cluster.Restart("c");
@@ -25,7 +25,7 @@ public sealed class MembersTests
     [Fact]
     public void A_full_disk_on_any_monitor_is_reported_before_and_after_a_leader_change()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Give("b", new MonitorInput.SpaceMeasured(new StoreSpace(0, 100, 4)));
         cluster.Give("c", new MonitorInput.SpaceMeasured(new StoreSpace(0, 100, 3)));
         cluster.Pass(TimeSpan.FromSeconds(3));
@@ -46,7 +46,7 @@ public sealed class MembersTests
     [Fact]
     public void A_returning_leader_does_not_log_its_own_absence_as_a_new_failure()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Kill("a");
         cluster.Until(() => cluster.Monitors["b"].Context.IsWriteable);
         cluster.Pass(TimeSpan.FromSeconds(5));
@@ -63,7 +63,7 @@ public sealed class MembersTests
     [Fact]
     public void A_muted_check_is_unmuted_when_it_improves_and_then_worsens()
     {
-        var cluster = new TestCluster(5).Start();
+        var cluster = new TestQuorum(5).Start();
         cluster.Kill("d");
         cluster.Kill("e");
         Settle();
@@ -93,7 +93,7 @@ public sealed class MembersTests
     [Fact]
     public void Each_feature_is_listed_with_its_own_bit()
     {
-        var admin = new TestCluster(1).Start().Connect("a");
+        var admin = new TestQuorum(1).Start().Connect("a");
 
         var plain = admin.Type("mon feature ls --with-value");
         var json = admin.Run(new { prefix = "mon feature ls", with_value = true, format = "json" }).Output;
@@ -108,7 +108,7 @@ public sealed class MembersTests
     [Fact]
     public void The_leader_replies_to_more_forwarded_requests_than_a_connection_can_queue()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var clients = Enumerable.Range(0, 6).Select(_ => cluster.Connect("c")).ToList();
 
         var asked = clients.SelectMany(client => Enumerable.Range(0, 900).Select(i => (Client: client, Transaction: client.Ask(
@@ -119,7 +119,7 @@ public sealed class MembersTests
     [Fact]
     public void A_client_that_floods_the_leader_through_a_peon_is_disconnected()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var flooding = cluster.Connect("c");
         var honest = cluster.Connect("c");
 

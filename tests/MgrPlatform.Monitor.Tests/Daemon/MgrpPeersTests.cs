@@ -13,11 +13,11 @@ public sealed class MgrpPeersTests
     private const string Stranger = "v2:127.0.0.1:3301/0";
 
     // In the form of 16.2.15; later releases name themselves.
-    private static readonly MonMap Theirs = new() { Fsid = TestCluster.Fsid, Epoch = 7, Ranks = ["x"] };
+    private static readonly MonMap Theirs = new() { Fsid = TestQuorum.Fsid, Epoch = 7, Ranks = ["x"] };
 
     private static readonly MMonProbe Reply = new()
     {
-        Fsid = TestCluster.Fsid,
+        Fsid = TestQuorum.Fsid,
         Operation = MonProbeOperation.Reply,
         Name = "x",
         Quorum = [0],
@@ -32,7 +32,7 @@ public sealed class MgrpPeersTests
     [Fact]
     public void An_unidentified_peer_is_sent_only_probes()
     {
-        var cluster = new TestCluster(2);
+        var cluster = new TestQuorum(2);
         var sent = Run(cluster, "a", TimeSpan.FromSeconds(5)).OfType<MonitorEffect.SendToMonitor>().ToList();
 
         Assert.NotEmpty(sent);
@@ -42,7 +42,7 @@ public sealed class MgrpPeersTests
     [Fact]
     public void A_monitor_without_a_quorum_logs_the_missing_peers_and_the_recovery_command_once()
     {
-        var cluster = new TestCluster(3);
+        var cluster = new TestQuorum(3);
 
         var warning = Assert.Single(
             Run(cluster, "a", TimeSpan.FromMinutes(2)).OfType<MonitorEffect.Report>(),
@@ -59,7 +59,7 @@ public sealed class MgrpPeersTests
     [InlineData(Release.Reef, MonProbeOperation.MissingFeatures)]
     public void A_new_monitor_that_finds_ceph_mon_peers_exits_with_the_reason(Release release, MonProbeOperation operation)
     {
-        var cluster = new TestCluster(2);
+        var cluster = new TestQuorum(2);
         Run(cluster, "a", TimeSpan.FromSeconds(1));
 
         var reply = Reply with { Release = release, Operation = operation };
@@ -73,7 +73,7 @@ public sealed class MgrpPeersTests
     [Fact]
     public void An_mgrp_quorum_ignores_a_ceph_mon_peer_and_keeps_running()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         var epoch = cluster.Leader.Context.ElectionEpoch;
         Message[] words =
@@ -82,7 +82,7 @@ public sealed class MgrpPeersTests
             Reply,
             new MMonElection
             {
-                Fsid = TestCluster.Fsid,
+                Fsid = TestQuorum.Fsid,
                 Operation = MonElectionOperation.Propose,
                 Epoch = epoch + 1,
                 MonMap = Theirs,
@@ -100,7 +100,7 @@ public sealed class MgrpPeersTests
     }
 
     /// <summary>A monitor that nobody answers.</summary>
-    private static List<MonitorEffect> Run(TestCluster cluster, string name, TimeSpan time)
+    private static List<MonitorEffect> Run(TestQuorum cluster, string name, TimeSpan time)
     {
         var effects = Step(cluster, name, new MonitorInput.Started([]));
         for (var end = cluster.Elapsed + time; cluster.Elapsed < end; cluster.Sleep(TimeSpan.FromMilliseconds(10)))
@@ -114,7 +114,7 @@ public sealed class MgrpPeersTests
         return effects;
     }
 
-    private static List<MonitorEffect> Step(TestCluster cluster, string name, MonitorInput input)
+    private static List<MonitorEffect> Step(TestQuorum cluster, string name, MonitorInput input)
     {
         var monitor = cluster.Monitors[name];
         List<MonitorEffect> effects = [.. monitor.Step(input, cluster.Wall, cluster.Elapsed)];

@@ -38,7 +38,7 @@ public sealed class MonitorVersionTests
     [InlineData("umbrella", 21)]
     public void Version_and_minimum_release_follow_require_osd_release(string name, int number)
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
 
         cluster.Connect("a").Type($"osd require-osd-release {name} --yes-i-really-mean-it");
         cluster.Until(() => cluster.Monitors.Values.All(

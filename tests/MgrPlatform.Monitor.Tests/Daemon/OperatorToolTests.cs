@@ -13,7 +13,7 @@ namespace MgrPlatform.Monitor.Tests.Daemon;
 
 public sealed class OperatorToolTests
 {
-    private readonly TestCluster _cluster = new TestCluster(3).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(3).Start();
 
     [Fact]
     public void An_option_set_by_tell_overrides_the_cluster_value_on_that_monitor_only()
@@ -110,11 +110,11 @@ public sealed class OperatorToolTests
     [Fact]
     public void The_first_quorum_on_stores_of_format_1_raises_the_format()
     {
-        var cluster = new TestCluster(0);
+        var cluster = new TestQuorum(0);
         string[] names = ["a", "b", "c"];
         var map = names.Index().Aggregate(
-            MonitorMkfs.NewMap(TestCluster.Fsid, KeyType.Aes256k, cluster.Wall) with { PersistentFeatures = MonFeatures.AllOfPacific },
-            (before, one) => MonitorMkfs.Add(before, one.Item, TestCluster.Address(one.Index), cluster.Wall));
+            MonitorMkfs.NewMap(TestQuorum.Fsid, KeyType.Aes256k, cluster.Wall) with { PersistentFeatures = MonFeatures.AllOfPacific },
+            (before, one) => MonitorMkfs.Add(before, one.Item, TestQuorum.Address(one.Index), cluster.Wall));
         Array.ForEach(names[..2], Join);
         cluster.Until(() => cluster.Monitors["b"].Context is { IsReadable: true } context && QuorumFormat.Of(context.MonMap) == 2);
 

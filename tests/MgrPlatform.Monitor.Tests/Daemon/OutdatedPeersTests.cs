@@ -11,7 +11,7 @@ public sealed class OutdatedPeersTests
     [InlineData("c", "", "runs an early release of mgrp")]
     public void A_monitor_that_is_too_old_is_refused_with_the_remedy_and_joins_once_it_is_upgraded(string old, string version, string text)
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         List<string> reports = [];
         cluster.OnStep = (_, effects) => reports.AddRange(effects.OfType<MonitorEffect.Report>().Select(static report => report.Text));
 

@@ -81,7 +81,7 @@ public sealed class PipelinedWritesTests
     [Fact]
     public void The_history_has_the_net_change_of_each_option_in_a_version()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var admin = cluster.Connect("a");
 
         RunPipelined(cluster, admin, $"{OtherOption}; {SetOption} 3; config rm osd osd_max_backfills; config set osd osd_max_scrubs 3");
@@ -145,7 +145,7 @@ public sealed class PipelinedWritesTests
     [Fact]
     public void Writes_keep_their_order_across_an_election()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var admin = cluster.Connect("a");
         cluster.Pass(TimeSpan.FromSeconds(3));
         cluster.Unreachable.Add("a");
@@ -163,7 +163,7 @@ public sealed class PipelinedWritesTests
     [Fact]
     public void Forwarded_writes_keep_their_order_across_an_election()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var admin = cluster.Connect("b");
         cluster.Pass(TimeSpan.FromSeconds(3));
         cluster.Unreachable.Add("a");
@@ -183,7 +183,7 @@ public sealed class PipelinedWritesTests
     [InlineData("config-key set x 1; mon set-weight a 1; mon rm b; mon rm c; mon rm d", new[] { 0, 0, 0, 0, -16 })]
     public void Removing_several_monitors_at_once_cannot_break_the_quorum(string commands, int[] codes)
     {
-        var cluster = new TestCluster(5).Start();
+        var cluster = new TestQuorum(5).Start();
         cluster.Kill("e");
         var admin = cluster.Connect("a");
         admin.Type("config-key set x 0");
@@ -195,7 +195,7 @@ public sealed class PipelinedWritesTests
     [Fact]
     public void A_command_that_waited_for_a_new_monmap_does_not_see_the_ranks_of_the_old_one()
     {
-        var cluster = new TestCluster(5).Start();
+        var cluster = new TestQuorum(5).Start();
         var admin = cluster.Connect("a");
         cluster.Until(() => cluster.Monitors["a"].Context is { IsWriteable: true, Quorum.Count: 5 });
         admin.Type("config-key set x 0");
@@ -244,7 +244,7 @@ public sealed class PipelinedWritesTests
         };
     }
 
-    private static int[] RunPipelined(TestCluster cluster, TestClient client, string commands, Func<string, byte[]?>? input = null)
+    private static int[] RunPipelined(TestQuorum cluster, TestClient client, string commands, Func<string, byte[]?>? input = null)
     {
         var ids = Split(commands).Select(line => client.Start(line, input?.Invoke(line))).ToList();
         cluster.Until(() => ids.All(id => client.Reply(id) is not null));

@@ -11,7 +11,7 @@ public sealed class QuorumTests
     [InlineData(5)]
     public void Monitors_form_a_quorum_and_all_of_them_serve_commands(int members)
     {
-        var cluster = new TestCluster(members).Start();
+        var cluster = new TestQuorum(members).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
 
         foreach (var name in cluster.Monitors.Keys)
@@ -25,7 +25,7 @@ public sealed class QuorumTests
     [Fact]
     public void A_write_sent_to_a_peon_survives_the_loss_of_the_leader()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         var client = cluster.Connect("c");
 
@@ -40,7 +40,7 @@ public sealed class QuorumTests
     [Fact]
     public void A_request_without_a_quorum_waits_instead_of_failing()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         var client = cluster.Connect("b");
         cluster.Kill("a");
@@ -59,7 +59,7 @@ public sealed class QuorumTests
     [Fact]
     public void A_monitor_without_a_quorum_disconnects_its_clients()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         var client = cluster.Connect("b");
         cluster.Kill("a");
@@ -74,7 +74,7 @@ public sealed class QuorumTests
     [Fact]
     public void Clients_can_authenticate_with_a_new_quorum_before_it_is_writable()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Core.Keys.IsReady));
 
         cluster.Kill("a");
@@ -86,7 +86,7 @@ public sealed class QuorumTests
     [Fact]
     public void No_two_members_give_out_the_same_global_id()
     {
-        var cluster = new TestCluster(3, options: new() { GlobalIdBlock = 30 }).Start();
+        var cluster = new TestQuorum(3, options: new() { GlobalIdBlock = 30 }).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Core.Keys.IsReady));
         HashSet<ulong> given = [];
 
@@ -119,13 +119,13 @@ public sealed class QuorumTests
     [Fact]
     public void A_monitor_that_was_added_joins_and_one_that_was_removed_leaves()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         var client = cluster.Connect("a");
         client.Run("config-key set", "key", "k", "val", "v");
 
-        var added = cluster.Add("d", cluster.Leader.Context.MonMap, TestCluster.Address(3));
-        Assert.Equal(0, client.Run("mon add", "name", "d", "addr", TestCluster.Address(3).ToString()).Code);
+        var added = cluster.Add("d", cluster.Leader.Context.MonMap, TestQuorum.Address(3));
+        Assert.Equal(0, client.Run("mon add", "name", "d", "addr", TestQuorum.Address(3).ToString()).Code);
         cluster.Give("d", new MonitorInput.Started([]));
         cluster.Until(() => added.Context.IsInQuorum && added.Context.IsReadable, seconds: 60);
 
@@ -144,7 +144,7 @@ public sealed class QuorumTests
     [Fact]
     public void A_client_that_subscribes_during_a_commit_is_notified_when_it_completes()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         var writer = cluster.Connect("a");
         var client = cluster.Connect("b");
@@ -170,12 +170,12 @@ public sealed class QuorumTests
     public void The_last_monitor_is_not_removed() =>
         Assert.Equal(
             (-22, "error: refusing removal of last monitor a", ""),
-            new TestCluster(1).Start().Connect("a").Run("mon rm", "name", "a"));
+            new TestQuorum(1).Start().Connect("a").Run("mon rm", "name", "a"));
 
     [Fact]
     public void Removing_a_monitor_is_refused_if_it_would_break_the_quorum()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         cluster.Kill("c");
         cluster.Until(() => cluster.Monitors["a"].Context is { IsReadable: true, Quorum.Count: 2 });
@@ -197,7 +197,7 @@ public sealed class QuorumTests
 
         static IReadOnlyList<string> Run()
         {
-            var cluster = new TestCluster(3).Start();
+            var cluster = new TestQuorum(3).Start();
             cluster.Pass(TimeSpan.FromSeconds(5));
             cluster.Connect("b").Run("config-key set", "key", "k", "val", "v");
             cluster.Kill("a");

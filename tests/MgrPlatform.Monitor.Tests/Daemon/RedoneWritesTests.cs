@@ -156,7 +156,7 @@ public sealed class RedoneWritesTests
     [Fact]
     public void Stored_replies_are_bounded_and_identical_on_all_members()
     {
-        var cluster = new TestCluster(3, options: new() { RepliesKept = 100 }).Start();
+        var cluster = new TestQuorum(3, options: new() { RepliesKept = 100 }).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         var client = cluster.Connect("a");
         for (var i = 0; i < 400; i++)
@@ -174,7 +174,7 @@ public sealed class RedoneWritesTests
     [Fact]
     public void Old_stored_replies_are_trimmed_by_later_writes()
     {
-        var cluster = new TestCluster(1, options: new() { ReplyLifetime = TimeSpan.FromSeconds(5) }).Start();
+        var cluster = new TestQuorum(1, options: new() { ReplyLifetime = TimeSpan.FromSeconds(5) }).Start();
         var client = cluster.Connect("a");
         for (var i = 0; i < 100; i++)
         {
@@ -188,16 +188,16 @@ public sealed class RedoneWritesTests
     }
 
     /// <summary>A leader that may write, which is the member a, and peons that may be read.</summary>
-    private static TestCluster Start()
+    private static TestQuorum Start()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         Assert.Equal("a", cluster.Leader.Name);
         return cluster;
     }
 
     /// <summary>The leader dies when the others have accepted the write, and do not know yet that it is committed.</summary>
-    private static ulong AskAndLoseTheLeader(TestCluster cluster, TestClient client, Action? then = null)
+    private static ulong AskAndLoseTheLeader(TestQuorum cluster, TestClient client, Action? then = null)
     {
         var transaction = client.Ask(Write("tried"));
         cluster.Settle(() => cluster.Monitors.Values.All(static monitor => monitor.Name == "a" || IsAccepted(monitor)));
@@ -209,10 +209,10 @@ public sealed class RedoneWritesTests
     }
 
     /// <summary>As librados asks, always under the same global id and number.</summary>
-    private static int CreatePool(TestCluster cluster, string monitor)
+    private static int CreatePool(TestQuorum cluster, string monitor)
     {
         var client = cluster.Connect(monitor, globalId: GlobalId);
-        client.Send(new MPoolOp(0, TestCluster.Fsid, 0, 1, 0, "data", -1));
+        client.Send(new MPoolOp(0, TestQuorum.Fsid, 0, 1, 0, "data", -1));
         cluster.Until(() => client.All<MPoolOpReply>().Count == 1);
         return client.All<MPoolOpReply>()[0].Result;
     }
@@ -222,9 +222,9 @@ public sealed class RedoneWritesTests
         && monitor.Store.Read("paxos").Any(static entry => Encoding.UTF8.GetString(entry.Value).Contains("tried", StringComparison.Ordinal))
         && monitor.Store.Get(KvService.ValuesPrefix, "k") is null;
 
-    private static ulong Versions(TestCluster cluster) => cluster.Leader.Service<KvService>().LastCommitted;
+    private static ulong Versions(TestQuorum cluster) => cluster.Leader.Service<KvService>().LastCommitted;
 
-    private static List<string> Rows(TestCluster cluster, string name) =>
+    private static List<string> Rows(TestQuorum cluster, string name) =>
         [.. cluster.Monitors[name].Store.Read(ReplyCache.Prefix).Select(static row => $"{row.Key} {Convert.ToHexString(row.Value)}")];
 
     private static Dictionary<string, object> Write(string value) =>

@@ -13,7 +13,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void A_new_monitor_commits_the_map_and_the_keys_that_mkfs_left_and_forgets_the_seed()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var monitor = cluster.Leader;
 
         Assert.Equal(1u, monitor.Context.MonMap.Epoch);
@@ -25,7 +25,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void A_restarted_monitor_keeps_its_state()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         cluster.Connect("a").Run("config-key set", "key", "a", "val", "b");
         var keys = cluster.Leader.Core.Keys.Rotating[EntityType.Manager].Keys.Keys.ToList();
         var used = cluster.Leader.Core.Keys.NewGlobalId();
@@ -41,7 +41,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void Every_client_gets_an_initial_config_even_if_empty_and_an_update_on_change()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = cluster.Connect("a", "osd.3");
 
         client.Subscribe("config");
@@ -56,7 +56,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void A_subscriber_gets_a_newer_version_immediately_or_waits_for_the_next_one()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = cluster.Connect("a");
 
         client.Subscribe("monmap", start: 2);
@@ -69,7 +69,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void A_prefix_subscriber_gets_all_keys_first_and_then_the_changes()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = cluster.Connect("a");
         client.Run("config-key set", "key", "mgr/a", "val", "1");
         client.Run("config-key set", "key", "other", "val", "1");
@@ -92,7 +92,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void The_log_reaches_its_subscribers_with_versions_that_grow()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = cluster.Connect("a");
         client.Subscribe("log-info");
 
@@ -109,12 +109,12 @@ public sealed class SingleMonitorTests
     [InlineData("nosuch command", -22)]
     [InlineData("config-key get", -22)]
     public void A_command_that_cannot_be_executed_returns_an_errno(string prefix, int code) =>
-        Assert.Equal(code, new TestCluster(1).Start().Connect("a").Run(prefix).Code);
+        Assert.Equal(code, new TestQuorum(1).Start().Connect("a").Run(prefix).Code);
 
     [Fact]
     public void A_client_can_do_only_what_its_caps_allow()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var reader = cluster.Connect("a", "client.reader", "allow r");
 
         Assert.Equal(0, reader.Run("mon stat").Code);
@@ -125,7 +125,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void A_command_for_another_cluster_is_refused()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = cluster.Connect("a");
 
         var transaction = client.Send(new MMonCommand(0, Guid.NewGuid(), ["""{"prefix":"fsid"}"""]));
@@ -137,7 +137,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void Concurrent_writes_share_a_Paxos_round()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var clients = Enumerable.Range(0, 16).Select(_ => cluster.Connect("a")).ToList();
         var before = cluster.Leader.Store.Get("paxos", "last_committed")![0];
 
@@ -152,7 +152,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void A_client_that_sends_monitor_messages_is_disconnected()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = cluster.Connect("a");
 
         client.Send(new Wire.Messages.Quorum.MMonPaxos());
@@ -164,7 +164,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void Service_keys_rotate_and_those_in_use_stay_valid()
     {
-        var cluster = new TestCluster(1, KeyType.Aes, new() { ServiceTicketLifetime = TimeSpan.FromSeconds(60) }).Start();
+        var cluster = new TestQuorum(1, KeyType.Aes, new() { ServiceTicketLifetime = TimeSpan.FromSeconds(60) }).Start();
         var before = cluster.Leader.Core.Keys.Rotating[EntityType.Osd];
 
         cluster.Pass(TimeSpan.FromSeconds(65));
@@ -179,7 +179,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void A_ticket_does_not_outlive_its_key_after_the_lifetime_is_raised()
     {
-        var cluster = new TestCluster(1, KeyType.Aes, new() { ServiceTicketLifetime = TimeSpan.FromSeconds(15) }).Start();
+        var cluster = new TestQuorum(1, KeyType.Aes, new() { ServiceTicketLifetime = TimeSpan.FromSeconds(15) }).Start();
         cluster.Connect("a").Type("config set mon auth_service_ticket_ttl 3600");
         cluster.Pass(TimeSpan.FromSeconds(2));
         var keys = cluster.Leader.Core.Keys;
@@ -194,7 +194,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void Keys_that_replace_wiped_ones_get_new_ids()
     {
-        var cluster = new TestCluster(1, KeyType.Aes).Start();
+        var cluster = new TestQuorum(1, KeyType.Aes).Start();
 
         Assert.Equal(0, cluster.Connect("a").Run("auth wipe-rotating-service-keys").Code);
 
@@ -204,7 +204,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void After_a_long_suspend_keys_rotate_and_running_daemons_can_still_authenticate()
     {
-        var cluster = new TestCluster(1, KeyType.Aes).Start();
+        var cluster = new TestQuorum(1, KeyType.Aes).Start();
         var keys = cluster.Leader.Core.Keys;
         var before = keys.CurrentKey(EntityType.Auth).Id;
         var osds = keys.CurrentKey(EntityType.Osd).Id;
@@ -228,7 +228,7 @@ public sealed class SingleMonitorTests
     [Fact]
     public void Keys_of_a_disallowed_type_cannot_authenticate_and_health_reports_weak_keys()
     {
-        var cluster = new TestCluster(1, KeyType.Aes256k).Start();
+        var cluster = new TestQuorum(1, KeyType.Aes256k).Start();
         var admin = cluster.Connect("a");
         admin.Run(new Dictionary<string, object>
         {

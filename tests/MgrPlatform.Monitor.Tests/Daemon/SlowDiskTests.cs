@@ -18,7 +18,7 @@ public sealed class SlowDiskTests
     [InlineData("b")]
     public void Health_names_a_monitor_with_repeated_slow_syncs_until_they_are_fast_again(string name)
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var slowSync = new MonitorInput.Stored(0, TimeSpan.FromMilliseconds(800));
         cluster.Give(name, slowSync);
         Assert.DoesNotContain("MON_DISK_SLOW", HealthAfter(3), StringComparison.Ordinal);
@@ -46,7 +46,7 @@ public sealed class SlowDiskTests
     [InlineData("c", 1.2, 25, null)]
     public void Health_names_every_monitor_whose_isolated_stalls_add_up(string names, double stall, double period, string? summary)
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         for (var repeat = 0; repeat < 4; repeat++)
         {
             foreach (var name in names.Split(','))
@@ -72,7 +72,7 @@ public sealed class SlowDiskTests
     [InlineData(30, 0, false)] // A busy hard disk.
     public void Health_names_a_disk_whose_shorter_syncs_take_much_of_the_time(int milliseconds, double pause, bool isNamed)
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var sync = TimeSpan.FromMilliseconds(milliseconds);
         for (var end = cluster.Elapsed + TimeSpan.FromSeconds(60); cluster.Elapsed < end;)
         {
@@ -86,7 +86,7 @@ public sealed class SlowDiskTests
     [Fact]
     public void A_monitor_disconnects_its_clients_in_the_step_that_finds_its_disk_failing()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Pass(TimeSpan.FromSeconds(2));
         var client = cluster.Connect("a");
 
@@ -101,7 +101,7 @@ public sealed class SlowDiskTests
     [Fact]
     public void A_long_but_tolerable_sync_only_raises_a_warning()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Give("b", new MonitorInput.Stored(0, TimeSpan.FromSeconds(8)));
         cluster.Pass(TimeSpan.FromSeconds(9));
 
@@ -114,7 +114,7 @@ public sealed class SlowDiskTests
     [Fact]
     public void Health_names_a_monitor_that_is_left_out_because_of_its_disk()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(11)));
         cluster.Pass(TimeSpan.FromSeconds(9));
 
@@ -127,7 +127,7 @@ public sealed class SlowDiskTests
     [Fact]
     public void A_monitor_that_is_left_out_because_of_its_disk_sends_its_clients_elsewhere_at_once()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var (stranded, served) = (cluster.Connect("a"), cluster.Connect("c"));
 
         cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(11)));
@@ -141,7 +141,7 @@ public sealed class SlowDiskTests
     [Fact]
     public void Health_never_names_the_disk_of_the_monitor_that_had_the_rank_before()
     {
-        var cluster = new TestCluster(5).Start();
+        var cluster = new TestQuorum(5).Start();
         cluster.Give("c", new MonitorInput.Stored(0, TimeSpan.FromSeconds(11)));
         cluster.Pass(TimeSpan.FromSeconds(6));
         cluster.Kill("c");
@@ -162,7 +162,7 @@ public sealed class SlowDiskTests
     [InlineData(true)]
     public void A_recovered_monitor_that_reaches_only_the_leader_returns(bool hasMissedMap)
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Give("a", new MonitorInput.Stored(0, TimeSpan.FromSeconds(11)));
         cluster.Cuts.UnionWith([("a", "c"), ("c", "a")]);
         cluster.Until(() => cluster.Monitors["b"].Context.IsLeader);

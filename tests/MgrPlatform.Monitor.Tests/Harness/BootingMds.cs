@@ -8,13 +8,13 @@ namespace MgrPlatform.Monitor.Tests.Harness;
 internal static class BootingMds
 {
     /// <summary>Sends the first beacon of an MDS, and waits until the map has it.</summary>
-    public static void BootMds(this TestCluster cluster, string name, ulong gid, string version = "16.2.15")
+    public static void BootMds(this TestQuorum cluster, string name, ulong gid, string version = "16.2.15")
     {
         var service = cluster.Leader.Service<FsMapService>();
         cluster.Connect("a", $"mds.{name}", "profile mds", gid).Send(new MMDSBeacon
         {
             PaxosVersion = service.Map.Epoch,
-            Fsid = TestCluster.Fsid,
+            Fsid = TestQuorum.Fsid,
             GlobalId = gid,
             Name = name,
             State = MdsState.Boot,

@@ -50,7 +50,7 @@ internal static class CapturedMessages
 
     private static void Replace(byte[] bytes, byte[] cluster)
     {
-        var ours = TestCluster.Fsid.ToByteArray(bigEndian: true);
+        var ours = TestQuorum.Fsid.ToByteArray(bigEndian: true);
         for (var at = 0; bytes.AsSpan(at).IndexOf(cluster) is var found and >= 0; at += found + ours.Length)
         {
             ours.CopyTo(bytes, at + found);

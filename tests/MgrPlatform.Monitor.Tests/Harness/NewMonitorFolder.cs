@@ -14,7 +14,7 @@ internal sealed class NewMonitorFolder : IDisposable
     public NewMonitorFolder()
     {
         var now = UTime.From(DateTimeOffset.UnixEpoch);
-        var map = MonitorMkfs.Add(MonitorMkfs.NewMap(TestCluster.Fsid, KeyType.Aes, now), "a", TestCluster.Address(0), now);
+        var map = MonitorMkfs.Add(MonitorMkfs.NewMap(TestQuorum.Fsid, KeyType.Aes, now), "a", TestQuorum.Address(0), now);
         MonitorMkfs.Run(Directory, new MkfsRequest("a", map, MonitorMkfs.NewKeyring(KeyType.Aes, now, RandomNumberGenerator.Fill)));
     }
 

@@ -9,7 +9,7 @@ using MgrPlatform.Wire.Messages.Mon;
 namespace MgrPlatform.Monitor.Tests.Harness;
 
 /// <summary>A client of a monitor: sends, and keeps what it is sent.</summary>
-internal sealed class TestClient(TestCluster cluster, string monitor, long connection)
+internal sealed class TestClient(TestQuorum cluster, string monitor, long connection)
 {
     private readonly SortedDictionary<ulong, Message> _replies = [];
     private ulong _lastTransaction;
@@ -60,7 +60,7 @@ internal sealed class TestClient(TestCluster cluster, string monitor, long conne
 
     /// <summary>Starts a command; its answer comes when it comes.</summary>
     public ulong Ask(object command, byte[]? input = null) => Send(
-        new MMonCommand(0, TestCluster.Fsid, [JsonSerializer.Serialize(command)]) { Data = input ?? [] });
+        new MMonCommand(0, TestQuorum.Fsid, [JsonSerializer.Serialize(command)]) { Data = input ?? [] });
 
     public ulong Ask(string prefix) => Ask(new Dictionary<string, object> { ["prefix"] = prefix });
 

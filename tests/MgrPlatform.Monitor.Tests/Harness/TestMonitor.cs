@@ -29,7 +29,7 @@ internal sealed class TestMonitor
             [MonitorMetadata.ProductVersion] = version ?? MonitorVersion.Product,
         };
         _core = new MonitorCore(
-            new MonitorIdentity(TestCluster.Fsid, name, addresses, metadata),
+            new MonitorIdentity(TestQuorum.Fsid, name, addresses, metadata),
             options,
             new QuorumOptions { SyncPrefixes = MonitorServices.SyncPrefixes },
             store, random);

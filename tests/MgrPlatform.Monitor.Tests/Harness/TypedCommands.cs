@@ -24,7 +24,7 @@ internal static class TypedCommands
     public static void TypeAll(this TestClient client, params string[] lines) => Array.ForEach(lines, line => client.Type(line));
 
     /// <summary>At a monitor's admin socket.</summary>
-    public static string Tell(this TestCluster cluster, string monitor, string line, int errno = 0)
+    public static string Tell(this TestQuorum cluster, string monitor, string line, int errno = 0)
     {
         MCommandReply? reply = null;
         cluster.Give(monitor, new MonitorInput.Asked(Bind(CommandCatalog.MonitorTell, line).ToJsonString(), answer => reply = answer));

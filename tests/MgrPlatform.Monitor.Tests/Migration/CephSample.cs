@@ -35,9 +35,9 @@ internal static class CephSample
     public static void Verify(StoreContents source, StoreContents result) => new StoreVerification(source, result, Silent).Run();
 
     /// <summary>Starts an mgrp monitor on a copy of the store.</summary>
-    public static TestCluster Start(IMonitorStore stored)
+    public static TestQuorum Start(IMonitorStore stored)
     {
-        var cluster = new TestCluster(1);
+        var cluster = new TestQuorum(1);
         var map = StoredMonMap.Read(stored);
         var store = cluster.Add("a", map, map.Monitors["a"].Addresses).Store;
         store.Apply(new MonitorTransaction().EraseRange("mkfs", "", ""));

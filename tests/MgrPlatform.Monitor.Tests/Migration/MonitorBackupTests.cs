@@ -147,7 +147,7 @@ public sealed class MonitorBackupTests : IDisposable
         var directory = Folder(name);
         Directory.CreateDirectory(directory.Path);
         File.Copy(Path.Combine(AppContext.BaseDirectory, "stores", $"format-{format}.db"), directory.Store);
-        File.WriteAllText(directory.Keyring, new TestCluster(1).Keyring);
+        File.WriteAllText(directory.Keyring, new TestQuorum(1).Keyring);
         return directory;
     }
 }

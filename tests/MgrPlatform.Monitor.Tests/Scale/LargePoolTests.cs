@@ -105,7 +105,7 @@ public sealed class LargePoolTests : IDisposable
         return osds;
     }
 
-    private static TestClient Subscribe(TestCluster cluster, int osd, EntityAddressVector address)
+    private static TestClient Subscribe(TestQuorum cluster, int osd, EntityAddressVector address)
     {
         var client = cluster.Connect("a", $"osd.{osd}", "allow profile osd", address: address);
         client.Subscribe("osd_pg_creates");
@@ -113,7 +113,7 @@ public sealed class LargePoolTests : IDisposable
     }
 
     /// <returns>The PGs that were ordered in each round, after which the OSDs acknowledged them.</returns>
-    private static List<List<PgId>> CreateAll(TestCluster cluster, IReadOnlyList<TestClient> osds)
+    private static List<List<PgId>> CreateAll(TestQuorum cluster, IReadOnlyList<TestClient> osds)
     {
         List<List<PgId>> rounds = [];
         while (cluster.Leader.Service<OsdMapService>().Map.Client.Pools.Values.Any(static pool => pool.Flags.HasFlag(PoolFlags.Creating)))
@@ -147,7 +147,7 @@ public sealed class LargePoolTests : IDisposable
         return created;
     }
 
-    private TestCluster OpenSample(string name)
+    private TestQuorum OpenSample(string name)
     {
         var path = new MonitorDirectory(_folder.FullName).Store;
         var source = Path.Combine(AppContext.BaseDirectory, "stores", name);
@@ -157,7 +157,7 @@ public sealed class LargePoolTests : IDisposable
             packed.CopyTo(file);
         }
 
-        var cluster = new TestCluster(1);
+        var cluster = new TestQuorum(1);
         using var sample = SqliteMonitorStore.Open(path);
         var map = StoredMonMap.Read(sample);
         var copy = new MonitorTransaction().EraseRange("mkfs", "", "");

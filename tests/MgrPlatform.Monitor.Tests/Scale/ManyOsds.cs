@@ -18,7 +18,7 @@ internal sealed class ManyOsds
 
     public ManyOsds(int count, OsdMapOptions? options = null)
     {
-        Cluster = new TestCluster(3, options: new MonitorOptions { Osds = options ?? new() }).Start();
+        Cluster = new TestQuorum(3, options: new MonitorOptions { Osds = options ?? new() }).Start();
         Admin = Cluster.Connect("a");
         RunAll(Enumerable.Range(0, count).Select(static id => new { prefix = "osd create", id, uuid = $"{OsdCluster.Uuid(id)}" }));
         var crush = new CrushEditor(Map.Client.Crush!);
@@ -33,7 +33,7 @@ internal sealed class ManyOsds
         Rest();
     }
 
-    public TestCluster Cluster { get; }
+    public TestQuorum Cluster { get; }
 
     /// <summary>A client of the first leader.</summary>
     public TestClient Admin { get; }
@@ -78,7 +78,7 @@ internal sealed class ManyOsds
             PaxosVersion = Map.Epoch,
             Superblock = new OsdSuperblock
             {
-                ClusterFsid = TestCluster.Fsid,
+                ClusterFsid = TestQuorum.Fsid,
                 WhoAmI = osd,
                 OsdFsid = OsdCluster.Uuid(osd),
                 CurrentEpoch = Map.Epoch,
@@ -91,7 +91,7 @@ internal sealed class ManyOsds
         transaction: 0);
 
     public void ReportFailure(int reporter, int target) => Osds[reporter].Send(
-        new MOSDFailure(Map.Epoch, TestCluster.Fsid, target, AddressOf(target), Map.Epoch, OsdFailureFlags.Failed, 25), transaction: 0);
+        new MOSDFailure(Map.Epoch, TestQuorum.Fsid, target, AddressOf(target), Map.Epoch, OsdFailureFlags.Failed, 25), transaction: 0);
 
     /// <summary>Sends commands with at most <paramref name="window"/> of them unanswered, and checks that all succeed.</summary>
     public void RunAll(IEnumerable<object> commands, int window = int.MaxValue, TestClient? client = null)

@@ -162,7 +162,7 @@ public sealed class OsdStormTests
     [Fact]
     public void Under_pressure_each_step_serves_one_waiting_request_and_the_order_of_a_client_is_kept()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var client = cluster.Connect("b");
         var subscribers = Enumerable.Range(0, 5).Select(_ => cluster.Connect("a")).ToList();
         subscribers.ForEach(static subscriber => subscriber.Subscribe("kv:k"));

@@ -25,7 +25,7 @@ public sealed class ReadAllocationTests
     [InlineData("node ls")]
     public void A_command_allocates_little_per_OSD(string prefix)
     {
-        var allocated = AllocatedBy(new MMonCommand(0, TestCluster.Fsid, [$$"""{"prefix": "{{prefix}}"}"""]));
+        var allocated = AllocatedBy(new MMonCommand(0, TestQuorum.Fsid, [$$"""{"prefix": "{{prefix}}"}"""]));
 
         Assert.Equal(0, Osds.Admin.All<MMonCommandAck>()[^1].Result);
         Assert.InRange(allocated / Count, 0, 600);
@@ -36,7 +36,7 @@ public sealed class ReadAllocationTests
     [InlineData("config show")]
     public void A_list_of_all_options_builds_no_JSON_tree(string prefix)
     {
-        var allocated = AllocatedBy(new MCommand(TestCluster.Fsid, [$$"""{"prefix": "{{prefix}}"}"""]));
+        var allocated = AllocatedBy(new MCommand(TestQuorum.Fsid, [$$"""{"prefix": "{{prefix}}"}"""]));
 
         Assert.Equal(0, Osds.Admin.All<MCommandReply>()[^1].Result);
         Assert.InRange(allocated / 1024, 0, 50);

@@ -28,7 +28,7 @@ internal static class ClientRequests
     });
 
     private static MPoolOp PoolOperation(uint operation, string pool = "0", string snap = "0", string name = "") =>
-        new(0, TestCluster.Fsid, Number(pool), operation, Number(snap), name, -1);
+        new(0, TestQuorum.Fsid, Number(pool), operation, Number(snap), name, -1);
 
     private static uint Number(string text) => uint.Parse(text, CultureInfo.InvariantCulture);
 
@@ -39,6 +39,6 @@ internal static class ClientRequests
         var command = ArgumentBinder.Bind(CommandCatalog.Monitor.Table, arguments).Command
             ?? throw new ArgumentException($"'{string.Join(' ', words)}' is not a command");
         command["format"] = "json";
-        return new MMonCommand(0, TestCluster.Fsid, [command.ToJsonString()]);
+        return new MMonCommand(0, TestQuorum.Fsid, [command.ToJsonString()]);
     }
 }

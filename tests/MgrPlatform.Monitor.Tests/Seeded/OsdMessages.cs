@@ -17,7 +17,7 @@ internal static class OsdMessages
         PaxosVersion = map.Epoch,
         Superblock = new OsdSuperblock
         {
-            ClusterFsid = TestCluster.Fsid,
+            ClusterFsid = TestQuorum.Fsid,
             WhoAmI = osd,
             OsdFsid = map.Daemons.Uuids[osd] == Guid.Empty ? OsdCluster.Uuid(osd) : map.Daemons.Uuids[osd],
             CurrentEpoch = map.Epoch,
@@ -32,12 +32,12 @@ internal static class OsdMessages
     public static bool CanBoot(OsdMap map, int osd) => map.Exists(osd) && !map.StateOf(osd).HasFlag(OsdState.Destroyed);
 
     public static MOSDMarkMeDown Stop(OsdMap map, int osd, EntityAddressVector addresses) =>
-        new(map.Epoch, TestCluster.Fsid, osd, addresses, map.Epoch, RequestAck: false, DownAndDead: true);
+        new(map.Epoch, TestQuorum.Fsid, osd, addresses, map.Epoch, RequestAck: false, DownAndDead: true);
 
     public static MOSDFailure Failure(OsdMap map, int target, bool isImmediate)
     {
         var flags = isImmediate ? OsdFailureFlags.Failed | OsdFailureFlags.Immediate : OsdFailureFlags.Failed;
-        return new(map.Epoch, TestCluster.Fsid, target, map.Client.ClientAddresses[target], map.Epoch, flags, 25);
+        return new(map.Epoch, TestQuorum.Fsid, target, map.Client.ClientAddresses[target], map.Epoch, flags, 25);
     }
 
     public static MOSDPGTemp PgTemp(OsdMap map, PgId pg, int[] acting) =>

@@ -137,7 +137,7 @@ internal sealed class SeededClient(SeededCluster cluster, int number) : ISeededP
 
         var (connection, life, transaction, command) = (_connection, monitor.Life, _transaction, _command);
         cluster.Events.After(cluster.Between(0.05, 3), () => cluster.Give(
-            monitor, new MonitorInput.ClientMessage(connection, new MMonCommand(0, TestCluster.Fsid, [command]), transaction), life));
+            monitor, new MonitorInput.ClientMessage(connection, new MMonCommand(0, TestQuorum.Fsid, [command]), transaction), life));
     }
 
     private void GoOnLater()

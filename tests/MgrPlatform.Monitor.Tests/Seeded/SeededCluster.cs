@@ -32,10 +32,10 @@ internal sealed class SeededCluster
     {
         Random = new Random(seed);
         _options = options;
-        var map = MonitorMkfs.NewMap(TestCluster.Fsid, KeyType.Aes256k, Wall);
+        var map = MonitorMkfs.NewMap(TestQuorum.Fsid, KeyType.Aes256k, Wall);
         for (var i = 0; i < members; i++)
         {
-            map = MonitorMkfs.Add(map, ((char)('a' + i)).ToString(), TestCluster.Address(i), Wall);
+            map = MonitorMkfs.Add(map, ((char)('a' + i)).ToString(), TestQuorum.Address(i), Wall);
         }
 
         var keyring = MonitorMkfs.NewKeyring(KeyType.Aes256k, Wall, Fill);

@@ -52,7 +52,7 @@ internal sealed class SeededDaemon(SeededCluster cluster, CommitChecker commits,
     private MMDSBeacon MdsBeacon(ulong gid) => new()
     {
         PaxosVersion = commits.Filesystems.Epoch,
-        Fsid = TestCluster.Fsid,
+        Fsid = TestQuorum.Fsid,
         GlobalId = gid,
         Name = id,
         Sequence = ++_sequence,
@@ -74,7 +74,7 @@ internal sealed class SeededDaemon(SeededCluster cluster, CommitChecker commits,
 
     private MMgrBeacon ManagerBeacon(SeededSession process) => new()
     {
-        Fsid = TestCluster.Fsid,
+        Fsid = TestQuorum.Fsid,
         Name = id,
         Gid = process.GlobalId,
         Available = commits.Managers.ActiveGid == process.GlobalId,

@@ -12,7 +12,7 @@ public sealed class CatchUpTests : ILoopPressure
 {
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(0.1);
 
-    private readonly TestCluster _cluster = new TestCluster(3).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(3).Start();
     private readonly TestClient _admin;
     private TestClient _reader;
     private bool _isReading;

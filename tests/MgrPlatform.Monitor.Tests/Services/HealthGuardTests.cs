@@ -9,7 +9,7 @@ namespace MgrPlatform.Monitor.Tests.Services;
 /// <summary>A check of the monitors and its mute are cleared only by a report, and not because a new leader has none yet.</summary>
 public sealed class HealthGuardTests
 {
-    private readonly TestCluster _cluster = new TestCluster(3).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(3).Start();
 
     private HealthService Health => _cluster.Leader.Service<HealthService>();
 

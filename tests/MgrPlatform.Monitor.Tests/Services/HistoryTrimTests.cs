@@ -13,8 +13,8 @@ public sealed class HistoryTrimTests
     private const int Changes = 270;
     private const ulong Kept = 10;
 
-    private readonly TestCluster _cluster =
-        new TestCluster(1, options: new MonitorOptions { MapVersionsKept = Kept, KvVersionsKept = Kept }).Start();
+    private readonly TestQuorum _cluster =
+        new TestQuorum(1, options: new MonitorOptions { MapVersionsKept = Kept, KvVersionsKept = Kept }).Start();
 
     [Theory]
     [InlineData("fsmap", "fs flag set enable_multiple true", typeof(MFSMap))]

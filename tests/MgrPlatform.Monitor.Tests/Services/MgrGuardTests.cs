@@ -13,7 +13,7 @@ public sealed class MgrGuardTests
     private const ulong Second = 5002;
     private const ulong Third = 5003;
 
-    private readonly TestCluster _cluster = new TestCluster(3).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(3).Start();
 
     private MgrService Service => _cluster.Leader.Service<MgrService>();
 
@@ -162,7 +162,7 @@ public sealed class MgrGuardTests
     [Fact]
     public void A_manager_that_returns_in_the_epoch_of_its_removal_keeps_its_metadata()
     {
-        var leader = new LoneLeader(static monitor => [new MgrService(monitor)], TestCluster.Fsid);
+        var leader = new LoneLeader(static monitor => [new MgrService(monitor)], TestQuorum.Fsid);
         var session = leader.Connect($"mgr.m{First}");
         leader.Send(session, Beacon(First));
 
@@ -174,7 +174,7 @@ public sealed class MgrGuardTests
 
     private static MMgrBeacon Beacon(ulong gid) => new()
     {
-        Fsid = TestCluster.Fsid, Name = $"m{gid}", Gid = gid, Metadata = new Dictionary<string, string> { ["hostname"] = "vm" },
+        Fsid = TestQuorum.Fsid, Name = $"m{gid}", Gid = gid, Metadata = new Dictionary<string, string> { ["hostname"] = "vm" },
     };
 
     private TestClient Start(ulong gid, string monitor = "b")

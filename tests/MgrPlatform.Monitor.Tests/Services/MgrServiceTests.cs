@@ -24,7 +24,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void The_first_manager_becomes_active_and_the_next_one_stands_by()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         Beat(cluster, Connect(cluster, "a", "x", First), "x", First);
         Beat(cluster, Connect(cluster, "a", "y", Second), "y", Second);
 
@@ -37,7 +37,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void Health_warns_of_no_active_manager_only_once_a_new_cluster_has_OSDs()
     {
-        var cluster = new TestCluster(1, KeyType.Aes, new MonitorOptions { ManagerMkfsGrace = TimeSpan.FromSeconds(3) }).Start();
+        var cluster = new TestQuorum(1, KeyType.Aes, new MonitorOptions { ManagerMkfsGrace = TimeSpan.FromSeconds(3) }).Start();
         var admin = cluster.Connect("a");
         cluster.Pass(TimeSpan.FromSeconds(5));
         Assert.Equal("HEALTH_OK\n", admin.Run("health").Output);
@@ -51,7 +51,7 @@ public sealed class MgrServiceTests
     public void An_active_manager_that_never_becomes_available_is_reported()
     {
         var options = new MonitorOptions { ManagerBeaconGrace = TimeSpan.FromSeconds(5) };
-        var cluster = new TestCluster(1, KeyType.Aes, options).Start();
+        var cluster = new TestQuorum(1, KeyType.Aes, options).Start();
         var manager = Connect(cluster, "a", "x", First);
         for (var second = 0; second < 8; second++)
         {
@@ -69,7 +69,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void Commands_of_an_available_manager_are_listed_with_the_monitor_commands()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var manager = Connect(cluster, "a", "x", First);
         Beat(cluster, manager, "x", First);
 
@@ -92,7 +92,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void A_changed_command_table_is_accepted_once_from_any_beacon_of_the_active_manager()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var manager = Connect(cluster, "a", "x", First);
         Beat(cluster, manager, "x", First);
         Beat(cluster, manager, "x", First, isAvailable: true, commands: [Command("fs status")]);
@@ -117,7 +117,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void The_command_table_of_a_standby_is_ignored()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         Beat(cluster, Connect(cluster, "a", "x", First), "x", First);
 
         Beat(cluster, Connect(cluster, "a", "y", Second), "y", Second, commands: [Command("hello")]);
@@ -131,7 +131,7 @@ public sealed class MgrServiceTests
     [InlineData("c")]
     public void An_active_manager_is_replaced_one_second_after_its_session_closes(string monitor)
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static one => one.Context.IsReadable));
         var active = Connect(cluster, monitor, "x", First);
         Beat(cluster, active, "x", First);
@@ -159,7 +159,7 @@ public sealed class MgrServiceTests
     [InlineData(false)]
     public void Module_clients_are_blocklisted_with_their_manager_even_if_it_was_not_yet_available(bool isAvailable)
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = new EntityAddressVector([new EntityAddress(EntityAddressType.Msgr2, 4711, new IPEndPoint(IPAddress.Loopback, 0))]);
         var manager = Connect(cluster, "a", "x", First);
         Beat(cluster, manager, "x", First);
@@ -176,7 +176,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void A_manager_that_reconnects_to_another_monitor_stays_active()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static one => one.Context.IsReadable));
         var active = Connect(cluster, "b", "x", First);
         Beat(cluster, active, "x", First);
@@ -193,7 +193,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void A_silent_manager_is_replaced_unless_the_monitor_itself_was_paused()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var active = Connect(cluster, "a", "x", First);
         var standby = Connect(cluster, "a", "y", Second);
         Beat(cluster, active, "x", First);
@@ -221,7 +221,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void A_manager_that_restarts_with_a_new_id_replaces_its_previous_instance()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         Beat(cluster, Connect(cluster, "a", "x", First), "x", First);
 
         Beat(cluster, Connect(cluster, "a", "x", Second), "x", Second);
@@ -234,7 +234,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void A_beacon_from_a_client_that_is_not_a_manager_is_ignored()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
 
         Beat(cluster, cluster.Connect("a", "client.evil", "allow r", First), "x", First);
 
@@ -247,7 +247,7 @@ public sealed class MgrServiceTests
     [InlineData(99L, 4000, 1000, 3000)]
     public void Statfs_of_a_pool_shows_usable_space_and_that_of_the_cluster_raw_space(long? pool, ulong kb, ulong used, ulong available)
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var manager = Connect(cluster, "a", "x", First);
         Beat(cluster, manager, "x", First);
         var client = cluster.Connect("a");
@@ -262,7 +262,7 @@ public sealed class MgrServiceTests
         manager.Send(new MMonMgrReport { Gid = First, Data = WireWriter.Encode(digest) });
         cluster.Until(() => cluster.Leader.Service<MgrStatService>().Digest is not null);
 
-        client.Send(new MStatfs(0, TestCluster.Fsid, pool));
+        client.Send(new MStatfs(0, TestQuorum.Fsid, pool));
         cluster.Settle();
 
         var reply = Assert.Single(client.All<MStatfsReply>());
@@ -272,7 +272,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void A_malformed_report_does_not_crash_the_monitor()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var manager = Connect(cluster, "a", "x", First);
         Beat(cluster, manager, "x", First);
 
@@ -286,7 +286,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void The_digest_comes_at_once_and_then_every_five_seconds()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var manager = Connect(cluster, "a", "x", First);
 
         manager.Subscribe("mgrdigest");
@@ -300,7 +300,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void A_change_from_an_ended_term_is_refused_even_if_the_same_process_is_active_again()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var (admin, manager) = (cluster.Connect("a"), Connect(cluster, "b", "x", First));
         Beat(cluster, manager, "x", First);
         var term = TermOf(cluster);
@@ -320,7 +320,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void An_accepted_change_of_the_osd_map_is_committed_no_later_than_the_failover()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var (admin, manager) = (cluster.Connect("a"), Connect(cluster, "a", "x", First));
         Beat(cluster, manager, "x", First);
         admin.Run("osd set", "key", "noin");
@@ -339,7 +339,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void A_managers_command_for_a_module_is_not_forwarded_to_its_successor()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var (first, second) = (Connect(cluster, "a", "x", First), Connect(cluster, "a", "y", Second));
         Beat(cluster, first, "x", First, isAvailable: true);
         Beat(cluster, first, "x", First, isAvailable: true, commands: [Command("balancer on")]);
@@ -356,15 +356,15 @@ public sealed class MgrServiceTests
         Assert.Empty(cluster.Leader.ToManager);
     }
 
-    private static string TermOf(TestCluster cluster) => ManagerTerm.Of(cluster.Leader.Service<MgrService>().Map).Id;
+    private static string TermOf(TestQuorum cluster) => ManagerTerm.Of(cluster.Leader.Service<MgrService>().Map).Id;
 
     private static MonCommand Command(string signature) => new(signature, "", "mgr", "r", MonCommand.Everywhere, MonCommandFlags.None);
 
-    private static TestClient Connect(TestCluster cluster, string monitor, string name, ulong gid) =>
+    private static TestClient Connect(TestQuorum cluster, string monitor, string name, ulong gid) =>
         cluster.Connect(monitor, $"mgr.{name}", "allow profile mgr", gid);
 
     private static void Beat(
-        TestCluster cluster,
+        TestQuorum cluster,
         TestClient manager,
         string name,
         ulong gid,
@@ -375,7 +375,7 @@ public sealed class MgrServiceTests
     {
         manager.Send(new MMgrBeacon
         {
-            Fsid = TestCluster.Fsid,
+            Fsid = TestQuorum.Fsid,
             Name = name,
             Gid = gid,
             Available = isAvailable,

@@ -18,6 +18,6 @@ public sealed class ServiceSummaryTests
     private static ServiceDaemon Daemon(string type)
     {
         Dictionary<string, string> metadata = type.Length == 0 ? [] : new() { ["daemon_type"] = type };
-        return new ServiceDaemon(1, Harness.TestCluster.Address(0).Addresses[0], 1, default, metadata, new Dictionary<string, string>());
+        return new ServiceDaemon(1, Harness.TestQuorum.Address(0).Addresses[0], 1, default, metadata, new Dictionary<string, string>());
     }
 }

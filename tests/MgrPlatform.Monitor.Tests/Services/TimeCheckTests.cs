@@ -8,7 +8,7 @@ public sealed class TimeCheckTests
     [Fact]
     public void The_clocks_are_compared_at_the_configured_interval()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var clocks = cluster.Leader.Context.Service<TimeCheckService>();
         cluster.Pass(TimeSpan.FromSeconds(12));
         Assert.Equal(1UL, clocks.Round / 2);

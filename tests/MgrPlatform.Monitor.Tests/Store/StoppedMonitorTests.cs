@@ -27,7 +27,7 @@ public sealed class StoppedMonitorTests : IDisposable
         byte[] three;
         using (var monitor = StoppedMonitor.Open(Folder))
         {
-            var map = MonitorMkfs.Add(MonitorMkfs.Add(monitor.Map, "b", TestCluster.Address(1), Now), "c", TestCluster.Address(2), Now);
+            var map = MonitorMkfs.Add(MonitorMkfs.Add(monitor.Map, "b", TestQuorum.Address(1), Now), "c", TestQuorum.Address(2), Now);
             three = WireWriter.Encode(map);
             monitor.Replace(three, Now);
             Assert.Equal(["a", "b", "c"], monitor.Map.Ranks);
@@ -55,7 +55,7 @@ public sealed class StoppedMonitorTests : IDisposable
     [Fact]
     public void A_surviving_monitor_leads_alone_with_an_edited_monmap_and_commits_it()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         cluster.Connect("b").Run("config-key set", "key", "k", "val", "v");
         foreach (var name in new[] { "a", "b", "c" })

@@ -24,7 +24,7 @@ public sealed class StoreFormatTests : IDisposable
     public void A_store_of_each_format_opens_and_serves_reads_and_writes(int format)
     {
         File.Copy(Path.Combine(AppContext.BaseDirectory, "stores", $"format-{format}.db"), Folder.Store, overwrite: true);
-        var cluster = new TestCluster(1);
+        var cluster = new TestQuorum(1);
         using (var old = SqliteMonitorStore.Open(Folder.Store))
         {
             var map = StoredMonMap.Read(old);

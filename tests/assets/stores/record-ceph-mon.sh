@@ -12,7 +12,7 @@ if [ -n "${FROM_NAUTILUS:-}" ]; then
   options+=('mon_debug_no_require_pacific = true' 'mon_debug_no_require_octopus = true')
 fi
 
-# The fsid is that of TestCluster in the unit tests.
+# The fsid is that of TestQuorum in the unit tests.
 CLUSTER_FSID=3f6b1b7e-5b3d-4d55-a3f8-0c6a1ac1d001 NO_MGR=1 NO_MDS=1 cluster 32790 0 "${options[@]}"
 [ "$release" != nautilus ] || ceph osd create
 make_epochs 30

@@ -9,7 +9,7 @@ public sealed class AuthWriteTests
 {
     private static readonly EntityName App = new(EntityType.Client, "app");
 
-    private readonly TestCluster _cluster = new TestCluster(1, KeyType.Aes).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(1, KeyType.Aes).Start();
 
     [Theory]
     [InlineData("auth get-or-create", "mon", "allow r", 0)]

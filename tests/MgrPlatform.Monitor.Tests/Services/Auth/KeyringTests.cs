@@ -56,7 +56,7 @@ public sealed class KeyringTests
     [Fact]
     public void Invalid_caps_are_imported_with_a_health_check_unless_they_belong_to_the_caller()
     {
-        var client = new TestCluster(1).Start().Connect("a");
+        var client = new TestQuorum(1).Start().Connect("a");
         int Import(string name) => client.Run(
             new { prefix = "auth import" }, Encoding.UTF8.GetBytes($"[client.{name}]\nkey = {Key}\ncaps mon = alow r\n")).Code;
 
@@ -69,7 +69,7 @@ public sealed class KeyringTests
     [Fact]
     public void A_keyring_that_is_not_in_utf8_is_refused_and_changes_nothing()
     {
-        var client = new TestCluster(1).Start().Connect("a");
+        var client = new TestQuorum(1).Start().Connect("a");
 
         var reply = client.Run(
             new Dictionary<string, object> { ["prefix"] = "auth import" },

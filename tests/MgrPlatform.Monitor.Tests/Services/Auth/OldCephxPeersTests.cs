@@ -24,7 +24,7 @@ public sealed class OldCephxPeersTests
     [InlineData("mon set auth_allowed_ciphers aes,aes256k", "18.2.7", 0)]
     public void A_change_that_cuts_off_a_running_daemon_needs_confirmation(string command, string version, int errno)
     {
-        var cluster = new TestCluster(1, KeyType.Aes).Start();
+        var cluster = new TestQuorum(1, KeyType.Aes).Start();
         cluster.BootMds("m", 71, version);
         var admin = cluster.Connect("a");
 
@@ -37,7 +37,7 @@ public sealed class OldCephxPeersTests
     [InlineData("c", "clients of mon.c")]
     public void A_wipe_needs_confirmation_while_an_old_client_is_connected_to_any_monitor(string monitor, string named)
     {
-        var cluster = new TestCluster(3, KeyType.Aes).Start();
+        var cluster = new TestQuorum(3, KeyType.Aes).Start();
         var admin = cluster.Connect("b", features: Features.Tentacle);
         var old = cluster.Connect(monitor, "client.vm", "profile rbd");
         cluster.Pass(ReportTime);

@@ -8,7 +8,7 @@ public sealed class ConfigMaskTests
 {
     private const string Option = "osd_max_backfills";
 
-    private readonly TestCluster _cluster = new TestCluster(1).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(1).Start();
     private readonly TestClient _client;
 
     public ConfigMaskTests()

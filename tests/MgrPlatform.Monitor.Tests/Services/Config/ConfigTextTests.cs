@@ -41,7 +41,7 @@ public sealed class ConfigTextTests
     [Fact]
     public void A_file_that_is_not_in_utf8_is_refused_and_changes_nothing()
     {
-        var client = new TestCluster(1).Start().Connect("a");
+        var client = new TestQuorum(1).Start().Connect("a");
 
         var reply = client.Run(
             new Dictionary<string, object> { ["prefix"] = "config assimilate-conf" },

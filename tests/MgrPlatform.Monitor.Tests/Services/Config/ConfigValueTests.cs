@@ -80,7 +80,7 @@ public sealed class ConfigValueTests
     [Fact]
     public void An_option_set_through_config_key_applies_immediately()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = cluster.Connect("a");
 
         client.Run("config-key set", "key", "config/osd/osd_max_backfills", "val", "7");
@@ -93,7 +93,7 @@ public sealed class ConfigValueTests
     [Fact]
     public void A_key_with_a_value_over_64_KiB_is_not_stored()
     {
-        var client = new TestCluster(1).Start().Connect("a");
+        var client = new TestQuorum(1).Start().Connect("a");
         var largest = new string('é', 32 * 1024);
 
         client.Run("config-key set", "key", "seen", "val", largest);
@@ -105,7 +105,7 @@ public sealed class ConfigValueTests
     [Fact]
     public void A_config_target_with_an_empty_mask_is_refused()
     {
-        var client = new TestCluster(1).Start().Connect("a");
+        var client = new TestQuorum(1).Start().Connect("a");
 
         Assert.Equal(
             (-22, "unrecognized config target 'osd/'", ""),

@@ -11,7 +11,7 @@ public sealed class MonitorsOwnOptionsTests
     [Fact]
     public void An_option_applies_to_every_running_monitor_until_it_is_removed()
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         var client = cluster.Connect("b");
 
         client.Run("config set", "who", "mon", "name", "mon_mgr_beacon_grace", "value", "7");
@@ -92,7 +92,7 @@ public sealed class MonitorsOwnOptionsTests
     [InlineData("nonsense")]
     public void No_option_value_crashes_a_monitor(string value)
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = cluster.Connect("a");
         client.Run("osd new", "uuid", "3f6b1b7e-5b3d-4d55-a3f8-0c6a1ac1d0aa");
         foreach (var name in MonitorKeys.All.Keys.Select(static key => key.Name))
@@ -113,6 +113,6 @@ public sealed class MonitorsOwnOptionsTests
         Assert.Equal(0, client.Run("health").Code);
     }
 
-    private static TestCluster Start(ConfigSnapshot config) =>
-        new TestCluster(1, options: MonitorSettings.Apply(new MonitorOptions(), config)).Start();
+    private static TestQuorum Start(ConfigSnapshot config) =>
+        new TestQuorum(1, options: MonitorSettings.Apply(new MonitorOptions(), config)).Start();
 }

@@ -81,7 +81,7 @@ public sealed class ObeyedOptionsTests
     [Fact]
     public void A_new_cluster_enables_the_configured_modules()
     {
-        var cluster = new TestCluster(1, options: Configured("mgr_initial_modules=iostat,alerts")).Start();
+        var cluster = new TestQuorum(1, options: Configured("mgr_initial_modules=iostat,alerts")).Start();
 
         Assert.Equal(["alerts", "iostat"], cluster.Leader.Service<MgrService>().Map.Modules);
     }

@@ -10,7 +10,7 @@ public sealed class LaterFsCommandTests
 {
     private const string Upgrade = "osd require-osd-release tentacle --yes-i-really-mean-it";
 
-    private readonly TestCluster _cluster = new TestCluster(1).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(1).Start();
     private readonly TestClient _admin;
 
     public LaterFsCommandTests()
@@ -128,7 +128,7 @@ public sealed class LaterFsCommandTests
     {
         _cluster.Connect("a", "mds.m", "allow profile mds", 5001).Send(new MMDSBeacon
         {
-            Fsid = TestCluster.Fsid, GlobalId = 5001, Name = "m", State = MdsState.Boot, Sequence = 1, Compat = MdsCompat.Default,
+            Fsid = TestQuorum.Fsid, GlobalId = 5001, Name = "m", State = MdsState.Boot, Sequence = 1, Compat = MdsCompat.Default,
         });
         _cluster.Pass(TimeSpan.FromSeconds(6));
     }

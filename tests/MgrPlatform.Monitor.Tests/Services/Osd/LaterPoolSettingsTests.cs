@@ -14,7 +14,7 @@ public sealed class LaterPoolSettingsTests
 {
     private const string Upgrade = "osd require-osd-release tentacle --yes-i-really-mean-it";
 
-    private readonly TestCluster _cluster = new TestCluster(1).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(1).Start();
     private readonly TestClient _admin;
 
     public LaterPoolSettingsTests()

@@ -11,7 +11,7 @@ public sealed class MapDownloadTests
     [Fact]
     public void A_download_after_a_change_returns_the_new_map()
     {
-        var cluster = new TestCluster(1).Start();
+        var cluster = new TestQuorum(1).Start();
         var client = cluster.Connect("a");
         var service = cluster.Leader.Context.Service<OsdMapService>();
         foreach (var rack in (string[])["first", "second"])

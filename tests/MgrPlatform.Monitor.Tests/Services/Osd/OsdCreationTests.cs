@@ -11,7 +11,7 @@ public sealed class OsdCreationTests
     private const string OtherKey = "AQAAAAAAAAAAABAA/wECAwQFBgcICQoLDA0ODw==";
     private const string Uuid = "11111111-1111-1111-1111-111111111111";
 
-    private readonly TestClient _client = new TestCluster(1).Start().Connect("a");
+    private readonly TestClient _client = new TestQuorum(1).Start().Connect("a");
 
     [Fact]
     public void Osd_new_is_idempotent_with_the_same_secrets_and_refuses_different_ones()

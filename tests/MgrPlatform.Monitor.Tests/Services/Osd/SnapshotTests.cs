@@ -136,7 +136,7 @@ public sealed class SnapshotTests
     [InlineData("c")]
     public void An_OSD_that_is_not_up_yet_gets_purged_snapshots_from_any_monitor(string monitor)
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Until(() => cluster.Monitors[monitor].Context.IsReadable);
         var osd = cluster.Connect(monitor, "osd.0", "allow profile osd");
 
@@ -152,7 +152,7 @@ public sealed class SnapshotTests
     [InlineData("c", "allow r", 0)]
     public void The_mds_profile_allows_removing_snapshots(string monitor, string caps, int replies)
     {
-        var cluster = new TestCluster(3).Start();
+        var cluster = new TestQuorum(3).Start();
         cluster.Connect("a").Run("osd pool create", "pool", "p");
         var server = cluster.Connect(monitor, "mds.m", caps);
 

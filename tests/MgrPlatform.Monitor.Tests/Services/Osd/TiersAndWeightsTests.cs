@@ -7,7 +7,7 @@ namespace MgrPlatform.Monitor.Tests.Services.Osd;
 
 public sealed class TiersAndWeightsTests
 {
-    private readonly TestCluster _cluster = new TestCluster(1).Start();
+    private readonly TestQuorum _cluster = new TestQuorum(1).Start();
     private readonly TestClient _admin;
 
     public TiersAndWeightsTests()

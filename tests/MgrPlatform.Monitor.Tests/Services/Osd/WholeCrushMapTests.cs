@@ -7,7 +7,7 @@ namespace MgrPlatform.Monitor.Tests.Services.Osd;
 /// <summary><c>osd setcrushmap</c>: OSDs and clients believe a map at once, so it must be right before.</summary>
 public sealed class WholeCrushMapTests
 {
-    private readonly TestClient _client = new TestCluster(1).Start().Connect("a");
+    private readonly TestClient _client = new TestQuorum(1).Start().Connect("a");
 
     public WholeCrushMapTests()
     {

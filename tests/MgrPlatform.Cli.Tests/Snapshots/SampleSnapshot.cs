@@ -1,9 +1,0 @@
-using MgrPlatform.TestKit;
-
-namespace MgrPlatform.Cli.Tests.Snapshots;
-
-/// <summary>The stored file of format 1, which tests/assets/snapshots/README.md describes.</summary>
-internal static class SampleSnapshot
-{
-    public static string Path { get; } = RepositoryFolder.File("tests/assets/snapshots/format-1.snapshot");
-}
