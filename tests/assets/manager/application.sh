@@ -8,7 +8,7 @@ work=$(mktemp -d)
 pids=()
 trap 'kill "${pids[@]}" 2> /dev/null || true; wait; rm -rf "$work"' EXIT
 cd "$work"
-cp -r "$assets/application" application
+cp -r "$assets/application" "$assets/newer-assembly" .
 cp -r "$assets/application" console
 export DOTNET_CLI_TELEMETRY_OPTOUT=1
 

@@ -8,7 +8,7 @@ work=$(mktemp -d)
 pids=()
 trap 'kill "${pids[@]}" 2> /dev/null || true; wait; rm -rf "$work"' EXIT
 cd "$work"
-cp -r "$assets/nuget" .
+cp -r "$assets/nuget" "$assets/newer-assembly" .
 export DOTNET_CLI_TELEMETRY_OPTOUT=1
 
 # start NAME SUBCOMMAND...
@@ -21,18 +21,18 @@ start() {
 "$mgrp" module pack nuget
 start installed dev
 "$mgrp" ceph --dir installed module install -i nuget-1.0.0.mgrp
-"$mgrp" ceph --dir installed nuget | grep -C 10 '^System.Text.Json 11'
+"$mgrp" ceph --dir installed nuget | grep -C 10 '^System.Formats.Tar 99'
 
 start debugged module dev nuget --debug
 "$mgrp" ceph --dir debugged module reload nuget
-"$mgrp" ceph --dir debugged nuget | grep -C 10 '^System.Text.Json 11'
+"$mgrp" ceph --dir debugged nuget | grep -C 10 '^System.Formats.Tar 99'
 
-cp -r "$assets/nuget" "$(mktemp -d -p . shared.XXXX)"
+cp -r "$assets/nuget" "$assets/newer-assembly" "$(mktemp -d -p . shared.XXXX)"
 sed -i 's/"sandbox": {}/"isolation": "shared"/' shared.*/nuget/plugin.json
 for subcommand in check pack; do
   if "$mgrp" module "$subcommand" shared.*/nuget > refusal 2>&1; then
     echo "module $subcommand accepts newer framework assemblies in the shared process" >&2
     exit 1
   fi
-  grep 'Use version 10.0.x' refusal
+  grep 'Use version 11.0.x' refusal
 done

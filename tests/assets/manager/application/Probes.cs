@@ -46,7 +46,7 @@ public static class Probes
         ["type by name"] = () => TypeDescriptor.GetConverter(typeof(Size)),
         ["dependency context"] = () => DependencyContext.Default!.RuntimeLibraries.Any(library => library.Name == "Dapper"),
         ["serilog configuration"] = () => CountLogEvents(),
-        ["newer framework assembly"] = () => typeof(System.Text.Json.JsonSerializer).Assembly.GetName().Version!.Major,
+        ["newer framework assembly"] = () => typeof(System.Formats.Tar.NewerCopy).Assembly.GetName().Version!.Major,
         ["native library"] = () => new SqliteConnection("Data Source=:memory:").ExecuteScalar<int>("select 6 * 7"),
         ["entity framework"] = () => new DbContext(new DbContextOptionsBuilder().UseSqlite().Options).Database.ProviderName,
         ["assembly for this platform"] = () => new SqlConnection("Database=pools").Database,

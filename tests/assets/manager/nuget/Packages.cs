@@ -48,6 +48,7 @@ public sealed class Packages : MgrModule
             ExpectThree<ResiliencePipeline>(retries.Execute(() => ++attempts < 3 ? throw new IOException() : attempts)),
             ExpectThree<LogEvent>(sink.Text),
             ExpectThree<JsonDocument>(JsonSerializer.Deserialize<Pool>(Json)!.Size),
+            ExpectThree<System.Formats.Tar.NewerCopy>(3),
             ExpectThree<Deserializer>(new Deserializer().Deserialize<Pool>("Size: 3").Size));
     }
 
