@@ -20,8 +20,9 @@ if [ "$1" != inside ]; then
     step "the first release, which had no package: as its docs published it, in one"
     first=$(mktemp -d)
     git -C "$here/../../.." archive e35ee3b | tar -x -C "$first"
+    rm "$first/global.json" # Today's .NET builds and runs it.
     dotnet publish -v q -r "linux-${arch/amd/x}" "$first/src/MgrPlatform.Cli" -p:MgrpNative=false -p:RunAnalyzers=false \
-      -o "$first/deb/usr/lib/mgrp" --disable-build-servers
+      -p:TreatWarningsAsErrors=false -p:NuGetAudit=false -p:RollForward=Major -o "$first/deb/usr/lib/mgrp" --disable-build-servers
     printf 'Package: mgrp\nVersion: 0.1.0\nArchitecture: %s\nMaintainer: none\nDescription: the first release\n' "$arch" |
       install -D /dev/stdin "$first/deb/DEBIAN/control"
     dpkg-deb -Zgzip --build "$first/deb" "$shared/first.deb"
