@@ -9,7 +9,7 @@ from protocol_records import DEFINITIONS, Member, Record, records
 from spelling import CSHARP, SDK, Files, Schema, is_nullable, referenced, without_null
 
 CONTRACT = SDK.parent / "src/MgrPlatform.Contract/Generated"
-FINDINGS = SDK.parent / "src/MgrPlatform.Modules/Findings/Generated"
+FINDINGS = SDK.parent / "src/MgrPlatform.Modules/Data/Findings/Generated"
 HOST = replace(CSHARP, record="{}Data")
 
 
@@ -72,7 +72,7 @@ def findings_file(record: Record) -> List[str]:
     statements = [f'json.Write("{member.key}", {member.pascal});' for member in record.members]
     if record.name != "Findings":  # Its output has computed members.
         lines += ["", *block("public void WriteMembers(FindingsJson json)", statements)]
-    return source_file([], "MgrPlatform.Modules.Findings", block(f"internal sealed partial record {name}", lines))
+    return source_file([], "MgrPlatform.Modules.Data.Findings", block(f"internal sealed partial record {name}", lines))
 
 
 def add_shape(schema: Schema, name: str, shapes: Dict[str, List[str]]) -> bool:

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 
 namespace MgrPlatform.Cli;
 

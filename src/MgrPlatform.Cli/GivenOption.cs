@@ -2,10 +2,10 @@ using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Options;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Runs.Declarations;
 
 namespace MgrPlatform.Cli;
 

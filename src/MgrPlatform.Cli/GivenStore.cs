@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Cli;
 

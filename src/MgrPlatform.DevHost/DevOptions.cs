@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Manager.Settings;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.DevHost;

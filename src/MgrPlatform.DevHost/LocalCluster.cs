@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using MgrPlatform.Client;
 using MgrPlatform.DevHost.Replay;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Mgr;

@@ -20,12 +20,11 @@ public sealed partial class LayerTests
         ["Modules"] =
         [
             "Hosting",
-            "Administration", "Profiling", "Distribution", "Jobs", "Schedules", "Background",
-            "Routes", "Metrics", "Supervision", "Calls", "Placement", "Documents",
-            "Actions", "Reports",
-            "Dispatch", "Lifecycle", "Guards",
-            "Secrets", "Declarations", "Runtimes", "Sandbox", "Processes", "Packages", "Logs", "Settings", "Backend", "Catalog", "Storage",
-            "Options", "Findings", "Tables", "Basics",
+            .. In("Features", "Administration", "Profiling", "Distribution", "Jobs", "Schedules", "Background", "Routes", "Metrics"),
+            .. In("Features", "Supervision", "Calls", "Placement", "Documents", "Actions", "Reports"),
+            .. In("Control", "Dispatch", "Lifecycle", "Guards"),
+            .. In("Runs", "Secrets", "Declarations", "Runtimes", "Sandbox", "Processes", "Packages", "Logs"),
+            .. In("Data", "Settings", "Backend", "Catalog", "Storage", "Options", "Findings", "Tables", "Basics"),
         ],
     };
 
@@ -39,7 +38,7 @@ public sealed partial class LayerTests
     [Theory]
     [MemberData(nameof(Projects))]
     public void Every_file_is_in_a_layer(string project) =>
-        Assert.Equal(FromTheTop[project].Order(), Files(project, "").Select(path => path.Split('/')[2]).Distinct().Order());
+        Assert.Equal(Files(project, "").Order(), FromTheTop[project].SelectMany(layer => Files(project, layer)).Order());
 
     [Fact]
     public void The_base_layer_of_the_monitor_services_uses_no_service()
@@ -72,7 +71,7 @@ public sealed partial class LayerTests
     [Fact]
     public void The_module_host_names_no_feature()
     {
-        var features = FromTheTop["Modules"].Skip(1).TakeWhile(layer => layer != "Dispatch");
+        var features = FromTheTop["Modules"].Where(layer => layer.StartsWith("Features/", StringComparison.Ordinal));
         var host = Repository.Files("src/MgrPlatform.Modules/Hosting", "ModuleHost*.cs");
         Assert.NotEmpty(host);
         Assert.Empty(features.SelectMany(feature => UsersOf("Modules", feature, host)));
@@ -86,6 +85,8 @@ public sealed partial class LayerTests
         Files(project, "").Where(path => Repository.Read(path).Contains("IServiceProvider", StringComparison.Ordinal))
             .Select(path => path.Split('/')[^1])
             .Order());
+
+    private static IEnumerable<string> In(string parent, params string[] folders) => folders.Select(folder => $"{parent}/{folder}");
 
     /// <summary>Removes each part that no other one uses. What remains is in a cycle, or is used by one.</summary>
     private static void AssertNoCycle(IEnumerable<string> parts, Func<string, IEnumerable<string>, bool> isUsedBy)

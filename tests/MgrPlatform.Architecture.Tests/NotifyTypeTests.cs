@@ -6,7 +6,7 @@ namespace MgrPlatform.Architecture.Tests;
 /// <summary>The host and the SDKs list the notification types by hand, in four languages. The protocol's schema is the reference.</summary>
 public sealed class NotifyTypeTests
 {
-    private const string Constants = "src/MgrPlatform.Modules/Backend/NotifyTypes.cs";
+    private const string Constants = "src/MgrPlatform.Modules/Data/Backend/NotifyTypes.cs";
 
     private static readonly JsonNode Definition =
         JsonNode.Parse(Repository.Read("plugin-sdk/protocol/protocol.schema.json"))!["$defs"]!["notify_type"]!;
@@ -15,9 +15,9 @@ public sealed class NotifyTypeTests
     {
         ["NotifyTypes"] = new(Constants, "class NotifyTypes(.*)", """const string \w+ = "(\w+)";"""),
         ["KnownNotifyTypes"] = new(
-            "src/MgrPlatform.Modules/Declarations/DeclarationReader.cs", @"\] KnownNotifyTypes =(.*?);", @"NotifyTypes\.(\w+)"),
+            "src/MgrPlatform.Modules/Runs/Declarations/DeclarationReader.cs", @"\] KnownNotifyTypes =(.*?);", @"NotifyTypes\.(\w+)"),
         ["FirstNotifications.Types"] = new(
-            "src/MgrPlatform.Modules/Lifecycle/FirstNotifications.cs", @"\] Types =(.*?);", @"NotifyTypes\.(\w+)")
+            "src/MgrPlatform.Modules/Control/Lifecycle/Runs/FirstNotifications.cs", @"\] Types =(.*?);", @"NotifyTypes\.(\w+)")
         {
             // These report a single event, which may never happen, so 'mgrp run' cannot wait for the first one.
             Omitted = ["clog", "command", "perf_schema_update"],

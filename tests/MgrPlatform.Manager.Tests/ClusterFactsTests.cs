@@ -1,6 +1,6 @@
 using MgrPlatform.Client;
 using MgrPlatform.Manager.Role;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.Tests;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Modules.Simulation;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Distribution;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Features.Distribution;
+using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Modules.Simulation;
 

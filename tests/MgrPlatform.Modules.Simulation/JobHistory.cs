@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Jobs;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Jobs;
 
 namespace MgrPlatform.Modules.Simulation;
 

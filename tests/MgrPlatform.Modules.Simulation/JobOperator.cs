@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Jobs;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Jobs;
 
 namespace MgrPlatform.Modules.Simulation;
 

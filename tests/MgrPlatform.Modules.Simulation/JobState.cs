@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using MgrPlatform.Modules.Jobs;
+using MgrPlatform.Modules.Features.Jobs;
 
 namespace MgrPlatform.Modules.Simulation;
 

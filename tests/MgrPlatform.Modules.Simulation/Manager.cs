@@ -1,9 +1,9 @@
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Distribution;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Runs.Runtimes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 

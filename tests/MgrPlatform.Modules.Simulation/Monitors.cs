@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.Modules.Simulation.Model;
-using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Simulation;
 
@@ -40,7 +40,7 @@ internal sealed class Monitors(World world)
     /// <summary>The last commit that a manager has had a reply for. Its successor begins with at least that one.</summary>
     public long Acknowledged { get; set; }
 
-    public string KeysOf(string module) => Data.Describe(Store.Below(StoreKey.PrefixOf(module)));
+    public string KeysOf(string module) => StoreContent.Describe(Store.Below(StoreKey.PrefixOf(module)));
 
     /// <summary>When a key or an option with the module's name in it last changed.</summary>
     public TimeSpan LastChangeOf(string module) => _lastChanges.GetValueOrDefault(module);

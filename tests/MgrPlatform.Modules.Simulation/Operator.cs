@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Simulation.Model;
-using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Simulation;
 
@@ -155,7 +155,7 @@ internal sealed class Operator(World world)
     {
         if (await SendAsync(new JsonObject { ["prefix"] = "module export", ["module"] = module }) is { IsSuccess: true } result)
         {
-            world.Models[module].Exported(Data.OfExport(result.Output.Span));
+            world.Models[module].Exported(StoreContent.OfExport(result.Output.Span));
             _exports[module] = result.Output.ToArray();
         }
     }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 namespace MgrPlatform.Modules.Simulation;
 

@@ -1,3 +1,4 @@
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Simulation.Model;
 
 namespace MgrPlatform.Modules.Simulation;
@@ -61,7 +62,7 @@ internal sealed class Scenario(World world)
         var first = world.Monitors.Active!;
         first.Host.ModuleChanged += status =>
         {
-            if (status is { Name: Recovery.IndependentModule, State: Lifecycle.ModuleState.Running, Runs: 1 } && world.IsSidecar)
+            if (status is { Name: Recovery.IndependentModule, State: ModuleState.Running, Runs: 1 } && world.IsSidecar)
             {
                 _ = world.Operator.CallAsync(first, $"{status.Name} peek");
             }

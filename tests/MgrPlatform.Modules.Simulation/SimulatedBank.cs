@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Simulation;
@@ -108,7 +109,7 @@ internal sealed class SimulatedBank(World world, SimulatedRunner run, IReadOnlyD
 
     private static int Parse(string number) => int.Parse(number, CultureInfo.InvariantCulture);
 
-    private static long ReadId(Runtimes.Rpc.RpcReply reply) =>
+    private static long ReadId(RpcReply reply) =>
         JsonElement.Parse(JsonBytes.Write(reply.WriteTo).Span).GetProperty("transaction").GetInt64();
 
     private int BalanceOf(int account) => Parse(store.GetValueOrDefault($"account.{account}", "0"));

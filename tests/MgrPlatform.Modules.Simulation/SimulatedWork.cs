@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Jobs;
+using MgrPlatform.Modules.Features.Jobs;
 
 namespace MgrPlatform.Modules.Simulation;
 

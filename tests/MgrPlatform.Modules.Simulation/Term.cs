@@ -6,12 +6,13 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Distribution;
+using MgrPlatform.Modules.Features.Jobs;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Jobs;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Storage;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Simulation;

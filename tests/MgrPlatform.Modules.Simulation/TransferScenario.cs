@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle.Data;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Simulation.Model;
-using MgrPlatform.Modules.Storage;
 using static MgrPlatform.Modules.Simulation.SimulatedBank;
 
 namespace MgrPlatform.Modules.Simulation;

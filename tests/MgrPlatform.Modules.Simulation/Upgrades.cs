@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Modules.Simulation;
 

@@ -1,5 +1,5 @@
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Storage;
 
 namespace MgrPlatform.Modules.Simulation;
 

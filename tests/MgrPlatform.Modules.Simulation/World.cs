@@ -80,7 +80,7 @@ internal sealed class World
 
     public int LastReceipt { get; set; }
 
-    public int MaxCopyBytes { get; set; } = Data.MaxCopyBytes;
+    public int MaxCopyBytes { get; set; } = StoreContent.MaxCopyBytes;
 
     public void StartManagers() => _managers = Task.WhenAll(Managers.Select(static manager => manager.RunAsync()));
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Modules.Placement;
+using MgrPlatform.Modules.Features.Placement;
 using MgrPlatform.Placement.Reviews;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;

@@ -4,7 +4,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Contract;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Placement;
+using MgrPlatform.Modules.Features.Placement;
 using MgrPlatform.PluginSdk.Hosting;
 using MgrPlatform.PluginSdk.Placement;
 using MgrPlatform.Wire.Maps.Osd;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Data.Options;
 
 namespace MgrPlatform.Cli.Apply;
 

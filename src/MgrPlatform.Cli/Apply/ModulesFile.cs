@@ -1,8 +1,8 @@
 using System.Text;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Cli.Apply;
 

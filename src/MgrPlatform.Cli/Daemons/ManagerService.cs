@@ -2,7 +2,7 @@ using MgrPlatform.Client.Configuration;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Settings;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Threading;
 using Microsoft.Extensions.Logging;
 

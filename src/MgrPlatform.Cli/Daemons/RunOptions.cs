@@ -1,5 +1,5 @@
 using System.CommandLine;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runs.Processes;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;

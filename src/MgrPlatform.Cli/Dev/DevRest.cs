@@ -1,5 +1,5 @@
 using MgrPlatform.DevHost;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 namespace MgrPlatform.Cli.Dev;
 

@@ -3,7 +3,8 @@ using System.Globalization;
 using System.Net.Sockets;
 using MgrPlatform.Commands;
 using MgrPlatform.DevHost;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,6 @@
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Runs.Logs;
 
 namespace MgrPlatform.Cli.Dev;
 

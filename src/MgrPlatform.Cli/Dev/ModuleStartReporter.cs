@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 namespace MgrPlatform.Cli.Dev;
 

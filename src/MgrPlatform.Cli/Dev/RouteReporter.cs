@@ -1,6 +1,7 @@
 using MgrPlatform.DevHost;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Routes;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Features.Routes;
 
 namespace MgrPlatform.Cli.Dev;
 

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runs.Processes;
 
 namespace MgrPlatform.Cli.Guard;
 

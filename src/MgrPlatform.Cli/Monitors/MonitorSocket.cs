@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.AdminSocket;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runs.Processes;
 using MgrPlatform.Monitor.Daemon;
 using Microsoft.Extensions.Logging;
 

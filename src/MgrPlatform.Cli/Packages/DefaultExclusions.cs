@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Cli.Packages;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Cli.Packages;
 

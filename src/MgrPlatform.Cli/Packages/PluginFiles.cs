@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Runtimes.DotNet;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Packages;
+using MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 namespace MgrPlatform.Cli.Packages;
 

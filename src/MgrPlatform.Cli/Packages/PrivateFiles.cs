@@ -2,8 +2,8 @@ using System.IO.Compression;
 using System.Text;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Cli.Packages;
 

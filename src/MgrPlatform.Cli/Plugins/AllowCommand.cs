@@ -1,7 +1,7 @@
 using System.CommandLine;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Hosting;
 
 namespace MgrPlatform.Cli.Plugins;

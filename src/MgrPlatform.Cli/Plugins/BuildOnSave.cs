@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
 namespace MgrPlatform.Cli.Plugins;
 

@@ -1,5 +1,5 @@
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Catalog;
 
 namespace MgrPlatform.Cli.Plugins;
 

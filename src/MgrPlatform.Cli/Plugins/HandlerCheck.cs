@@ -3,10 +3,10 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Cli.Plugins.Testing;
 using MgrPlatform.Commands;
 using MgrPlatform.DevHost.Replay;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Cli.Plugins;
 

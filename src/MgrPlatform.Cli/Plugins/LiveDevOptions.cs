@@ -1,7 +1,7 @@
 using System.CommandLine;
 using MgrPlatform.Cli.Snapshots;
 using MgrPlatform.DevHost;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
 namespace MgrPlatform.Cli.Plugins;
 

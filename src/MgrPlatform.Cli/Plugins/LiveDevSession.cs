@@ -12,8 +12,8 @@ using MgrPlatform.Logging;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.Sidecar;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Plugins;

@@ -4,10 +4,9 @@ using MgrPlatform.Commands;
 using MgrPlatform.DevHost;
 using MgrPlatform.Linux;
 using MgrPlatform.Logging;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runs.Logs;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Plugins;

@@ -2,10 +2,11 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.DevHost;
 using MgrPlatform.Manager.Settings;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Plugins;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.DevHost;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Plugins;

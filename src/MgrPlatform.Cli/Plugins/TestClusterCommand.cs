@@ -6,7 +6,7 @@ using MgrPlatform.Cli.Plugins.Testing;
 using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Replicas;
 using MgrPlatform.DevHost;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Plugins;

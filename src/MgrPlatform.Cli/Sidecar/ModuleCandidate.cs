@@ -1,9 +1,9 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Distribution;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Features.Distribution;
+using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Cli.Sidecar;
 

@@ -3,8 +3,8 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Sidecar;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Sidecar;

@@ -6,9 +6,10 @@ using MgrPlatform.DevHost.Replay;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Sidecar;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Runtimes;
 using MgrPlatform.Snapshots;
 using Microsoft.Extensions.Logging;
 

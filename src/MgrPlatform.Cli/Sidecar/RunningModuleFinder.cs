@@ -4,7 +4,7 @@ using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client;
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.AdminSocket;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 
 namespace MgrPlatform.Cli.Sidecar;
 

@@ -12,10 +12,10 @@ using MgrPlatform.Logging;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.Sidecar;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
 using MgrPlatform.Snapshots;
 using Microsoft.Extensions.Logging;
 

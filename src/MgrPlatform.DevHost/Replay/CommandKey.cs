@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 
 namespace MgrPlatform.DevHost.Replay;
 

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Daemons;
 using MgrPlatform.Manager.Sidecar;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Snapshots;
 
 namespace MgrPlatform.DevHost.Replay;

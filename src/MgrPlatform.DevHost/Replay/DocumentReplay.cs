@@ -3,9 +3,9 @@ using System.Text;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Documents;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Documents;
 using MgrPlatform.Snapshots;
 
 namespace MgrPlatform.DevHost.Replay;

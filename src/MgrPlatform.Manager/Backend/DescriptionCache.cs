@@ -30,7 +30,7 @@ internal sealed class DescriptionCache(
     /// <summary>Keeps the monitors' descriptions for the time when they cannot be asked.</summary>
     public void Remember(CommandTable ofMonitors) => _lastOfMonitors = ofMonitors;
 
-    /// <inheritdoc cref="Modules.Backend.IModuleBackend.DescribeCommandsAsync"/>
+    /// <inheritdoc cref="Modules.Data.Backend.IModuleBackend.DescribeCommandsAsync"/>
     public async Task<CommandTable?> FindAsync(CommandTarget target, CancellationToken cancellationToken)
     {
         var table = await FindRequest(target.IsDaemon ? target : Monitors).WaitAsync(cancellationToken);

@@ -5,8 +5,8 @@ using MgrPlatform.Commands;
 using MgrPlatform.Contract;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Placement;
 
 namespace MgrPlatform.Manager.Backend;

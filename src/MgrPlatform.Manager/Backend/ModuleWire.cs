@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Options;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Primitives;
 

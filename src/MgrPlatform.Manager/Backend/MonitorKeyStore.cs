@@ -2,8 +2,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Wire.Messages.Mon;
 

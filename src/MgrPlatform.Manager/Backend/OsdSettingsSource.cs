@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Placement;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Snapshots;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Documents;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Features.Documents;
 
 namespace MgrPlatform.Manager.Backend;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using MgrPlatform.Client.Configuration;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 
 namespace MgrPlatform.Manager.Backend;
 

@@ -1,7 +1,7 @@
 using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Maps.Service;
 using MgrPlatform.Wire.Primitives;
 

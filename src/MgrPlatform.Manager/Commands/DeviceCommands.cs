@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
 

@@ -1,5 +1,5 @@
 using System.Buffers;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.Daemons;
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Daemons;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Daemons;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
 

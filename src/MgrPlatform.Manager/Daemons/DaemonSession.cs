@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.Daemons;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Maps.Service;
 using MgrPlatform.Wire.Primitives;
 

@@ -1,7 +1,7 @@
 using MgrPlatform.Commands.AdminSocket;
 using MgrPlatform.Manager.Tell;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Runs.Processes;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Hosting;

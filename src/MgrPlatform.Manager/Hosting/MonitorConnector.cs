@@ -5,7 +5,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Settings;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using Microsoft.Extensions.Hosting;
 
 namespace MgrPlatform.Manager.Hosting;

@@ -7,7 +7,7 @@ using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Sidecar;
 using MgrPlatform.Manager.Term;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Threading;
 using Microsoft.Extensions.DependencyInjection;

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using MgrPlatform.Client;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Role;

@@ -2,7 +2,7 @@ using System.Net;
 using MgrPlatform.Manager.Caps;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Messenger.Auth;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.Server;
 

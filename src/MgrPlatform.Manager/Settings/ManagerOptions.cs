@@ -4,7 +4,7 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger.Transport;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Settings;

@@ -7,7 +7,7 @@ using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Pg.Documents;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Threading;
 using Microsoft.Extensions.Logging;
 

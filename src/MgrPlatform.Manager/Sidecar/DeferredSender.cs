@@ -6,7 +6,7 @@ using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Messenger;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.Sidecar;
 

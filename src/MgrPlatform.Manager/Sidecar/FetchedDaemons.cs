@@ -5,7 +5,7 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Manager.Sidecar;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;

@@ -6,7 +6,7 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Wire.Primitives;
 

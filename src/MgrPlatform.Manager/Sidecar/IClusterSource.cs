@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.Sidecar;
 

@@ -5,10 +5,10 @@ using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Sidecar;

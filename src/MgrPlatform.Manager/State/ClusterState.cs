@@ -5,7 +5,7 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Placement;
 using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Crush;

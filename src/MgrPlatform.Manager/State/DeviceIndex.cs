@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.State;
 

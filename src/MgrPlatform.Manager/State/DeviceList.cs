@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.State;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Catalog;
 
 namespace MgrPlatform.Manager.State;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 

@@ -6,7 +6,7 @@ using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Term;

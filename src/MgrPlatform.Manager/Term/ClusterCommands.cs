@@ -7,7 +7,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Manager.Term;

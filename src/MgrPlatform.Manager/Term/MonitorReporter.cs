@@ -5,7 +5,7 @@ using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Digest;
 using MgrPlatform.Manager.Pg.Health;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 

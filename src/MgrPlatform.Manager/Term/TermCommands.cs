@@ -5,7 +5,7 @@ using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.Tell;
 using MgrPlatform.Messenger;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.Term;
 

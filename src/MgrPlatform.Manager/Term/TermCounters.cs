@@ -3,9 +3,9 @@ using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.Tell;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Lifecycle;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Term;

@@ -1,7 +1,7 @@
 using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Modules.Hosting;
 
 namespace MgrPlatform.Manager.Term;

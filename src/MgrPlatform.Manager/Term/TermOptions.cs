@@ -3,7 +3,7 @@ using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.Settings;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Manager.Term;

@@ -3,7 +3,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.Term;
 

@@ -9,7 +9,7 @@ using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.Tell;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Threading;
 using MgrPlatform.Wire.Primitives;

@@ -4,7 +4,7 @@ using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 

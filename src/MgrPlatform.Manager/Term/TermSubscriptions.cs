@@ -3,7 +3,7 @@ using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Term;

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Reports;
-using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Features.Reports;
+using MgrPlatform.Modules.Features.Schedules;
 
 namespace MgrPlatform.Modules.Hosting;
 

@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Dispatch;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Dispatch;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Declarations;
 
 namespace MgrPlatform.Modules.Hosting;
 

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Hosting;

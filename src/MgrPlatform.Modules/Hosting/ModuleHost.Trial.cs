@@ -1,7 +1,12 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Processes;
 
 namespace MgrPlatform.Modules.Hosting;
 
@@ -25,11 +30,11 @@ public sealed partial class ModuleHost
         }
     }
 
-    /// <summary>Starts the work that is due at <see cref="Settings.ModuleHostOptions.WorkClock"/>.</summary>
+    /// <summary>Starts the work that is due at <see cref="ModuleHostOptions.WorkClock"/>.</summary>
     /// <returns>The next due time: a past time while work is in progress, and null if none is planned.</returns>
     public async Task<DateTimeOffset?> FindNextDueAsync() => (await Task.WhenAll(_features.TimedWork.Select(static find => find()))).Min();
 
-    /// <summary>Sends the modules the time of <see cref="Settings.ModuleHostOptions.WorkClock"/>.</summary>
+    /// <summary>Sends the modules the time of <see cref="ModuleHostOptions.WorkClock"/>.</summary>
     public void PublishClock()
     {
         foreach (var run in _modules.All.Select(static agent => agent.Loaded).OfType<ModuleRun>())
@@ -75,8 +80,8 @@ public sealed partial class ModuleHost
         }
     }
 
-    /// <inheritdoc cref="Processes.ModuleAccount.ListMissing"/>
-    public Catalog.CapabilityEntry[] ListDenied(string module) => FindAgent(module)?.Account.ListMissing() ?? [];
+    /// <inheritdoc cref="ModuleAccount.ListMissing"/>
+    public CapabilityEntry[] ListDenied(string module) => FindAgent(module)?.Account.ListMissing() ?? [];
 
     /// <summary>Whether the module runs, and the kernel keeps it from opening any network socket.</summary>
     public bool IsOffline(string module) => FindAgent(module)?.Current?.Runner.Confinement

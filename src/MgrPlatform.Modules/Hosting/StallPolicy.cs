@@ -1,5 +1,6 @@
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Hosting;

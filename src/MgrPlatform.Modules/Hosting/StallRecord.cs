@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 
 namespace MgrPlatform.Modules.Hosting;
 

@@ -1,5 +1,5 @@
-using MgrPlatform.Modules.Jobs;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Features.Jobs;
 
 namespace MgrPlatform.Modules.Hosting;
 

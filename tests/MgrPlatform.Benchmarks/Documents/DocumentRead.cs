@@ -4,7 +4,7 @@ using MgrPlatform.Benchmarks.Groups;
 using MgrPlatform.Benchmarks.Hosting;
 using MgrPlatform.Benchmarks.Measuring;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using MgrPlatform.Benchmarks.Measuring;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Benchmarks.Lifecycle;

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Benchmarks.Hosting;
 using MgrPlatform.Benchmarks.Measuring;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Benchmarks.Lifecycle;

@@ -14,7 +14,7 @@ using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using MgrPlatform.Cli.Tests.Manual;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Cli.Tests.Apply;

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.TestKit;
-using static MgrPlatform.Modules.Lifecycle.AvailabilityKind;
+using static MgrPlatform.Modules.Control.Lifecycle.Agents.AvailabilityKind;
 
 namespace MgrPlatform.Cli.Tests.Conditions;
 

@@ -1,6 +1,6 @@
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Logging;
-using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runs.Logs;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Tests.Dev;

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Cli.Tests.Packages;
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Packages;

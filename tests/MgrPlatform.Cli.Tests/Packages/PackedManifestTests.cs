@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Cli.Packages;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Packages;

@@ -1,5 +1,5 @@
 using MgrPlatform.Cli.Packages;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Cli.Tests.Packages;

@@ -1,6 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Packages;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Cli.Tests.Packages;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Cli.Tests.Plugins;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;
 using static MgrPlatform.Cli.Tests.Plugins.LoadCase;

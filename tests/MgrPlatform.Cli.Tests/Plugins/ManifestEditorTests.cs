@@ -1,6 +1,6 @@
 using System.Text;
 using MgrPlatform.Cli.Plugins;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Cli.Tests.Plugins;

@@ -1,6 +1,6 @@
 using System.Text;
 using MgrPlatform.Cli.Tests.Manual;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;
 

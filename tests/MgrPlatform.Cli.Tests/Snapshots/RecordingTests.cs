@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Cli.Snapshots;
 using MgrPlatform.Commands;
 using MgrPlatform.DevHost.Replay;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Snapshots;
 using MgrPlatform.TestKit;
 

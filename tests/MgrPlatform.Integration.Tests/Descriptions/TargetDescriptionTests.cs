@@ -6,7 +6,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.Sidecar;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 using MgrPlatform.Wire.Primitives;

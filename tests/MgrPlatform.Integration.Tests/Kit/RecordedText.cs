@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
 using MgrPlatform.TestKit.Hosting;

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Integration.Tests.Kit;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 using MgrPlatform.TestKit.Processes;

@@ -1,5 +1,5 @@
 using MgrPlatform.Integration.Tests.Kit;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Integration.Tests.Plugins;

@@ -1,5 +1,5 @@
 using MgrPlatform.Integration.Tests.Kit;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.TestKit.Hosting;
 using MgrPlatform.TestKit.Processes;
 

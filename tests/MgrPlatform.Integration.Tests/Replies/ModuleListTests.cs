@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Integration.Tests.Kit;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Integration.Tests.Replies;

@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Integration.Tests.Kit;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Integration.Tests.Replies;

@@ -1,5 +1,5 @@
 using MgrPlatform.Integration.Tests.Kit;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Integration.Tests.Replies;

@@ -9,8 +9,8 @@ using MgrPlatform.Interop.Tests.Clusters;
 using MgrPlatform.Interop.Tests.Manager.Trouble;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -6,7 +6,7 @@ using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Interop.Tests.Clusters;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
 using MgrPlatform.TestKit.Hosting;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using MgrPlatform.Interop.Tests.Clusters;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
 using MgrPlatform.TestKit.Hosting;

@@ -5,7 +5,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Wire.Messages.Mon;
 

@@ -5,7 +5,7 @@ using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Tests.Pg;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Messages.Osd;
 

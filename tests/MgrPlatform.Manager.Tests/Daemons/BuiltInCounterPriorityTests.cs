@@ -1,7 +1,7 @@
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Tell;
 using MgrPlatform.Manager.Term;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.Tests.Daemons;
 

@@ -1,5 +1,5 @@
 using MgrPlatform.Manager.Daemons;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.Tests.Daemons;
 

@@ -1,5 +1,5 @@
 using MgrPlatform.Manager.Daemons;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mgr;

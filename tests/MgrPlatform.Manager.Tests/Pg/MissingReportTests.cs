@@ -4,7 +4,7 @@ using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Scaling;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Mgr;

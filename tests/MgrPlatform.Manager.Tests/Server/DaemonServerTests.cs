@@ -1,7 +1,7 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.Tests.Daemons;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Commands;

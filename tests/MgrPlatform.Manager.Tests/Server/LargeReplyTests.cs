@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Server;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Frames;
 using MgrPlatform.Wire.Messages.Commands;

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using MgrPlatform.Manager.Tests.Daemons;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Transport;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Maps.Pg;

@@ -1,5 +1,5 @@
 using MgrPlatform.Manager.Sidecar;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
 namespace MgrPlatform.Manager.Tests.Sidecar;
 

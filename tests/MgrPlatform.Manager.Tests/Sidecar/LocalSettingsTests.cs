@@ -5,7 +5,7 @@ using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Sidecar;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Tests.Backend;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Manager.Tests.Sidecar;

@@ -3,8 +3,8 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Role;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Wire.Maps.Mgr;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 

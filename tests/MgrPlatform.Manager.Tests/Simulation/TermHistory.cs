@@ -1,6 +1,6 @@
 using System.Text;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Monitor.Services.ConfigKey;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Tests.Harness;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
 namespace MgrPlatform.Manager.Tests.State;
 

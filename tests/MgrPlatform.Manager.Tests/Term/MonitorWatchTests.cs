@@ -3,7 +3,7 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
 using MgrPlatform.Manager.Tests.State;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Manager.Tests.Term;

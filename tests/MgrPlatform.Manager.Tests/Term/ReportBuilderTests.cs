@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Manager.Term;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mgr;
 using WireHealthCheck = MgrPlatform.Wire.Maps.Health.HealthCheck;

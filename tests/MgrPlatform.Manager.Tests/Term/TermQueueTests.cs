@@ -5,7 +5,7 @@ using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
 using MgrPlatform.Manager.Tests.Backend;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages.Mon;
 

@@ -12,7 +12,7 @@ internal sealed record Expectation
 
     public string? Option { get; init; }
 
-    public Data Data { get; init; } = Data.Empty;
+    public StoreContent Data { get; init; } = StoreContent.Empty;
 
     /// <summary>Newest first. An evicted copy stays here until the operator next lists the copies.</summary>
     public Copy? Copies { get; init; }
@@ -50,7 +50,7 @@ internal sealed record Expectation
         Order.Upgrade upgrade => Upgrade(upgrade, attempt.Bit),
         Order.Rollback rollback => RollBack(rollback, attempt),
         Order.Import import => Import(import, attempt),
-        _ => [this with { Option = null, Data = Data.Empty, Copies = null, Migration = null, Imported = 0 }],
+        _ => [this with { Option = null, Data = StoreContent.Empty, Copies = null, Migration = null, Imported = 0 }],
     };
 
     /// <summary>The manager returns to the previous version by itself only if that loses nothing.</summary>
@@ -87,7 +87,7 @@ internal sealed record Expectation
         [
             (isCopied ? Keep(Data, isRedundant: false) : this) with
             {
-                Data = new Data(Data.Keys, code.StoreVersion, Data.MigratingFrom ?? Data.Version),
+                Data = new StoreContent(Data.Keys, code.StoreVersion, Data.MigratingFrom ?? Data.Version),
                 Migration = new LastMigration(isCopied ? Data : before),
             },
         ];
@@ -103,7 +103,7 @@ internal sealed record Expectation
         this with { Copies = copies.Reverse().Aggregate((Copy?)null, static (older, copy) => copy with { Older = older }) };
 
     /// <summary>Sorts the copies that a command lists, newest first. The numbers show the age of all but the additional ones.</summary>
-    public List<Data> SortByAge(IReadOnlyList<Data> listed)
+    public List<StoreContent> SortByAge(IReadOnlyList<StoreContent> listed)
     {
         var known = AllCopies.Select(static copy => copy.Data).ToList();
         var sorted = listed.Where(data => !IsAdditional(data)).ToList();
@@ -116,10 +116,10 @@ internal sealed record Expectation
         return sorted;
     }
 
-    public bool IsAdditional(Data data) => AllCopies.Any(copy => copy.Data == data && copy.IsAdditional);
+    public bool IsAdditional(StoreContent data) => AllCopies.Any(copy => copy.Data == data && copy.IsAdditional);
 
     /// <summary>An additional copy does not evict copy 1, so it can exceed the limit until the next copy is made.</summary>
-    public int AllowedCopies(IEnumerable<Data> listed) => listed.Any(IsAdditional) ? MaxCopies + 1 : MaxCopies;
+    public int AllowedCopies(IEnumerable<StoreContent> listed) => listed.Any(IsAdditional) ? MaxCopies + 1 : MaxCopies;
 
     /// <summary>The state after the evictions that the operator has not seen yet: first redundant copies, and then the oldest.</summary>
     public Expectation AfterEvictions() =>
@@ -178,7 +178,7 @@ internal sealed record Expectation
 
         // An import that fails halfway has already given up the old data, and the next import can take its place.
         var imported = Replace(order.Data, !order.SkipsCopy, isLeftover: false) with { Imported = Imported | attempt.Bit };
-        return attempt.HasMetFailure ? [imported, Replace(Data.HalfReplaced, !order.SkipsCopy, isLeftover: false)] : [imported];
+        return attempt.HasMetFailure ? [imported, Replace(StoreContent.HalfReplaced, !order.SkipsCopy, isLeftover: false)] : [imported];
     }
 
     private Expectation WithPreviousOption() =>
@@ -206,7 +206,7 @@ internal sealed record Expectation
         if (order.IsForced)
         {
             var from = Data.MigratingFrom < code.StoreVersion ? Data.MigratingFrom : null;
-            return [this with { Data = new Data(Data.Keys, code.StoreVersion, from), Migration = null }];
+            return [this with { Data = new StoreContent(Data.Keys, code.StoreVersion, from), Migration = null }];
         }
 
         return Data.MigratingFrom is not null && FindUndoCopy(code) is { } before
@@ -214,22 +214,22 @@ internal sealed record Expectation
             : [];
     }
 
-    private Data? FindUndoCopy(Code code) =>
+    private StoreContent? FindUndoCopy(Code code) =>
         Migration is { Before: { } before } && before.Version <= code.StoreVersion ? before : null;
 
-    private Expectation Restore(Data restored, bool keepsCopy, bool isLeftover) =>
+    private Expectation Restore(StoreContent restored, bool keepsCopy, bool isLeftover) =>
         WithCopies(AllCopies.Select(copy => copy.Data == restored ? copy with { IsRedundant = true } : copy))
             .Replace(restored, keepsCopy, isLeftover);
 
-    private Expectation Replace(Data wanted, bool keepsCopy, bool isLeftover)
+    private Expectation Replace(StoreContent wanted, bool keepsCopy, bool isLeftover)
     {
-        var fits = !isLeftover || Data.Keys.Length <= Data.MaxCopyBytes;
+        var fits = !isLeftover || Data.Keys.Length <= StoreContent.MaxCopyBytes;
         var isWorthKeeping = keepsCopy && fits && Data.Keys.Length > 0 && Data.Keys != wanted.Keys;
         var isAdditional = Data.MigratingFrom is not null && Migration?.Before is not null;
         return (isWorthKeeping ? Keep(Data, isLeftover, isAdditional) : this) with { Data = wanted, Migration = null };
     }
 
-    private Expectation Keep(Data data, bool isRedundant, bool isAdditional = false) =>
+    private Expectation Keep(StoreContent data, bool isRedundant, bool isAdditional = false) =>
         isAdditional && AllCopies.Any(copy => copy.Data == data && !copy.IsAdditional)
             ? WithCopies(AllCopies.Select(copy => copy.Data == data ? copy with { IsRedundant = isRedundant } : copy))
             : WithCopies([new Copy(data, isRedundant, isAdditional), .. AllCopies.Where(copy => copy.Data != data)]);
@@ -242,9 +242,9 @@ internal sealed record Expectation
     /// <summary>A linked list, because states are compared by value.</summary>
     /// <param name="IsRedundant">It has been restored, or has only the leftovers of a migration that was undone.</param>
     /// <param name="IsAdditional">It holds an unfinished migration that has a copy, so it is numbered after the other copies.</param>
-    public sealed record Copy(Data Data, bool IsRedundant, bool IsAdditional, Copy? Older = null);
+    public sealed record Copy(StoreContent Data, bool IsRedundant, bool IsAdditional, Copy? Older = null);
 
     /// <param name="Before">Its copy; null if it has none.</param>
     /// <param name="Result">The keys at its end.</param>
-    public sealed record LastMigration(Data? Before, string? Result = null);
+    public sealed record LastMigration(StoreContent? Before, string? Result = null);
 }

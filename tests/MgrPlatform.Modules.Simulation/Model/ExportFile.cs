@@ -1,5 +1,5 @@
 using System.Text;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 
 namespace MgrPlatform.Modules.Simulation.Model;
 

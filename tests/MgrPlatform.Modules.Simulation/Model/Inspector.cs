@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 
 namespace MgrPlatform.Modules.Simulation.Model;
 
@@ -66,7 +66,7 @@ internal sealed class Inspector(World world, string module)
             return null;
         }
 
-        var data = new Data(world.Monitors.KeysOf(module), (int)info["store_version"]!, (int?)info["store_migrating_from"]);
+        var data = new StoreContent(world.Monitors.KeysOf(module), (int)info["store_version"]!, (int?)info["store_migrating_from"]);
         var code = VersionOf(info) is { } version ? world.Versions[$"{version}"] : world.Wanted[module];
         var isDefective = code.IsBroken || (code.CanFail && (data.MigratingFrom ?? data.Version) < code.StoreVersion);
         var serving = world.Runners.Find(run => run.Term == term && run.Code.Name == module && run.HasStarted);
@@ -83,7 +83,7 @@ internal sealed class Inspector(World world, string module)
             return null;
         }
 
-        List<Data> copies = [];
+        List<StoreContent> copies = [];
         while (copies.Count < info["store_copies"]!.AsArray().Count)
         {
             var command = new JsonObject { ["prefix"] = "module export", ["module"] = module, ["copy"] = copies.Count + 1L };
@@ -94,7 +94,7 @@ internal sealed class Inspector(World world, string module)
                 return null;
             }
 
-            copies.Add(Data.OfExport(reply.Output.Span));
+            copies.Add(StoreContent.OfExport(reply.Output.Span));
         }
 
         var option = world.Monitors.Options.GetValueOrDefault(StoreKey.Of(module, Code.OptionName));

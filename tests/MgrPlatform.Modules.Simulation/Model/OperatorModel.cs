@@ -16,7 +16,7 @@ internal sealed class OperatorModel(World world, string module)
     /// <summary>The values of <c>store_version</c> for whose migration an operator has waived the copy.</summary>
     private readonly HashSet<int> _waived = [];
     private HashSet<Expectation> _states = [new()];
-    private List<Data> _redundantCopies = [];
+    private List<StoreContent> _redundantCopies = [];
     private int _namedEvictions;
     private bool _mayHaveFailedUpgrade;
 
@@ -150,7 +150,7 @@ internal sealed class OperatorModel(World world, string module)
         bool IsItsMigration(Expectation state) => state.Data.MigratingFrom is not null && state.Data.Version == run.Code.StoreVersion;
     }
 
-    public void Exported(Data data) =>
+    public void Exported(StoreContent data) =>
         world.History.Require(HasFailed || _pastKeys.Contains(data.Keys), "an export is not a state of the store", data);
 
     /// <summary>No command is in progress, and the manager has finished all changes.</summary>
@@ -187,7 +187,7 @@ internal sealed class OperatorModel(World world, string module)
         bool EvictsRedundantCopiesFirst(Expectation state) => Missing(state).All(static copy => copy.IsRedundant)
             || !seen.Copies.Intersect(_redundantCopies).Any(data => IsRedundant(state, data) && !IsWayBack(state, data));
 
-        bool IsWayBack(Expectation state, Data data)
+        bool IsWayBack(Expectation state, StoreContent data)
         {
             var byAge = state.SortByAge(seen.Copies);
             return data == byAge.Find(copy => copy.Version < byAge[0].Version);
@@ -216,7 +216,8 @@ internal sealed class OperatorModel(World world, string module)
 
     private static ulong BitsOf(List<Attempt> attempts) => attempts.Aggregate(0UL, static (bits, attempt) => bits | attempt.Bit);
 
-    private static bool IsRedundant(Expectation state, Data data) => state.AllCopies.Any(copy => copy.Data == data && copy.IsRedundant);
+    private static bool IsRedundant(Expectation state, StoreContent data) =>
+        state.AllCopies.Any(copy => copy.Data == data && copy.IsRedundant);
 
     private void CountEffects(Observation seen)
     {

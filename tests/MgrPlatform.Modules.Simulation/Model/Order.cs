@@ -67,7 +67,7 @@ internal abstract record Order(string Module)
 
     public sealed record Import(string Module, byte[] File) : Order(Module)
     {
-        public Data Data { get; } = Data.OfExport(File);
+        public StoreContent Data { get; } = StoreContent.OfExport(File);
     }
 
     public sealed record Purge(string Module) : Order(Module);

@@ -51,7 +51,7 @@ internal static class DataScripts
     private static async Task ImportOverHalfDoneAsync(Script s)
     {
         await s.InstallAsync(s.Version());
-        var before = new Data(s.Keys);
+        var before = new StoreContent(s.Keys);
         await s.FailAsync(new Order.Upgrade(s.FailingMigration(storeVersion: 2)) { WatchSeconds = 0 }, Errno.Invalid);
         await s.SettleAsync();
         await s.SucceedAsync(s.Import(storeVersion: 2));
@@ -93,7 +93,7 @@ internal static class DataScripts
         await s.InstallAsync(first);
         var wanted = s.Keys;
         await s.InstallAsync(s.Version(storeVersion: 2));
-        List<Data> replaced = [];
+        List<StoreContent> replaced = [];
         for (var import = 0; import < 4; import++)
         {
             replaced.Add((await s.SettleAsync()).Data);
@@ -101,7 +101,8 @@ internal static class DataScripts
         }
 
         var seen = await s.SettleAsync();
-        Expect(seen.Copies.SequenceEqual([replaced[3], replaced[2], new Data(wanted)]), "the two newest copies and the way back", seen);
+        StoreContent[] expected = [replaced[3], replaced[2], new(wanted)];
+        Expect(seen.Copies.SequenceEqual(expected), "the two newest copies and the way back", seen);
         await s.SucceedAsync(new Order.Rollback(Module) { RestoresData = true });
         await s.SettleAsync(first);
         Expect(s.Keys == wanted, "the data of version 1", s.Keys);
@@ -237,7 +238,7 @@ internal static class DataScripts
         s.FailOver();
         deletion.Release();
         var seen = await s.SettleAsync();
-        Expect(seen is { Option: null, Copies: [] } && seen.Data == Data.Empty, "no option, key or copy", seen);
+        Expect(seen is { Option: null, Copies: [] } && seen.Data == StoreContent.Empty, "no option, key or copy", seen);
     }
 
     private static async Task FailedPurgeAsync(Script s)

@@ -189,7 +189,8 @@ internal static class DecisionScripts
         await s.InstallAsync(first);
         s.World.Operator.Disable(Module);
         await s.SucceedAsync(new Order.Upgrade(s.Version(storeVersion: 2)));
-        await s.SucceedAsync(new Order.Import(Module, ExportFile.Of(Module, storeVersion: 1, number: 1, padding: Data.MaxCopyBytes)));
+        var file = ExportFile.Of(Module, storeVersion: 1, number: 1, padding: StoreContent.MaxCopyBytes);
+        await s.SucceedAsync(new Order.Import(Module, file));
         s.World.Disturb(); // The model refuses nothing for its size.
         await s.FailAsync(s.Import(), Errno.FileTooBig);
         await s.FailAsync(new Order.Upgrade(s.Version(storeVersion: 3)), Errno.FileTooBig);
@@ -205,7 +206,7 @@ internal static class DecisionScripts
         var write = s.Hold("set mgr/notes/layout");
         var upgrade = s.Send(new Order.Upgrade(s.FailingMigration(storeVersion: 2)));
         await s.ReachAsync(write);
-        _ = s.World.Runners.Find(static run => run.IsMigrating)!.WriteAsync("padding", new string('x', Data.MaxCopyBytes));
+        _ = s.World.Runners.Find(static run => run.IsMigrating)!.WriteAsync("padding", new string('x', StoreContent.MaxCopyBytes));
         await s.ReleaseLaterAsync(write, seconds: 1);
         await s.ReplyAsync(upgrade, Errno.Invalid);
         await s.SettleAsync(first);

@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Simulation.Model;
-using MgrPlatform.Modules.Storage;
 using static MgrPlatform.Modules.Simulation.Scripts.Script;
 
 namespace MgrPlatform.Modules.Simulation.Scripts;
@@ -72,7 +72,7 @@ internal static class ReplacementScripts
     {
         await s.InstallAsync(s.Version());
         var import = s.Import();
-        var first = new Data(s.Keys);
+        var first = new StoreContent(s.Keys);
         await s.SucceedAsync(import);
         await InterruptWithWriteAsync(s, new Order.Import(Module, import.File));
         var seen = await s.SettleAsync();
@@ -83,7 +83,7 @@ internal static class ReplacementScripts
     private static async Task SecondCopyAsync(Script s)
     {
         await s.InstallAsync(s.Version());
-        var whole = new Data(s.Keys);
+        var whole = new StoreContent(s.Keys);
         await InterruptWithWriteAsync(s, s.Import());
         var interrupted = await s.SettleAsync();
         Expect(interrupted.Copies is [var first, _] && first == whole, "the first copy as copy 1", interrupted);

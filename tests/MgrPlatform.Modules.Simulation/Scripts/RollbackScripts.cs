@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Simulation.Model;
-using MgrPlatform.Modules.Storage;
 using static MgrPlatform.Modules.Simulation.Scripts.Script;
 
 namespace MgrPlatform.Modules.Simulation.Scripts;
@@ -171,6 +171,6 @@ internal static class RollbackScripts
         await s.FailAsync(new Order.Rollback(Module), Errno.PermissionDenied);
         await s.SucceedAsync(new Order.Rollback(Module) { IsForced = true });
         var seen = await s.SettleAsync(first);
-        Expect(seen.Data == new Data(before), "unchanged keys of version 1", seen);
+        Expect(seen.Data == new StoreContent(before), "unchanged keys of version 1", seen);
     }
 }

@@ -1,5 +1,5 @@
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Supervision;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Features.Supervision;
 
 namespace MgrPlatform.Modules.Tests.Accounts;
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runs.Processes;
 
 namespace MgrPlatform.Modules.Tests.Accounts;
 

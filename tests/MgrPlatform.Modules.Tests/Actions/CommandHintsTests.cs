@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 
 namespace MgrPlatform.Modules.Tests.Actions;
 

@@ -1,5 +1,5 @@
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
 namespace MgrPlatform.Modules.Tests.Catalog;
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Catalog;

@@ -1,7 +1,7 @@
 using System.Reflection.Metadata;
 using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
 namespace MgrPlatform.Modules.Tests.Catalog;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
 namespace MgrPlatform.Modules.Tests.Catalog;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
 namespace MgrPlatform.Modules.Tests.Catalog;
 

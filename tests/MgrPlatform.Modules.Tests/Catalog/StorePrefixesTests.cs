@@ -1,5 +1,5 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Tests.Services;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 

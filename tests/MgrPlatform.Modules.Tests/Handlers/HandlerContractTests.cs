@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Runs.Logs;
 using MgrPlatform.TestKit;
 using Microsoft.Extensions.Logging;
 

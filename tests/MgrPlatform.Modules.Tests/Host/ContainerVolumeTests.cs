@@ -1,8 +1,8 @@
 using System.Text;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

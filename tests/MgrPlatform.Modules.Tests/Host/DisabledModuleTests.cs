@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.TestKit.Backend;
 using MgrPlatform.TestKit.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 using MgrPlatform.TestKit.Processes;

@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Runs.Processes;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

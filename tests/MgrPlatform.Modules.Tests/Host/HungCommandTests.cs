@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

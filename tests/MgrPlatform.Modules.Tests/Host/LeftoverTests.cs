@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 using Microsoft.Extensions.Logging;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Background;
+using MgrPlatform.Modules.Features.Background;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Runs.Processes;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

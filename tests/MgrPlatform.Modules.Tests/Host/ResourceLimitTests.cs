@@ -1,7 +1,7 @@
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

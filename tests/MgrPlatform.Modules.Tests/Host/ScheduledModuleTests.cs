@@ -1,5 +1,5 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

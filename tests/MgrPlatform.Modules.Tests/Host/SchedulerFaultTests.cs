@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Background;
-using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Features.Background;
+using MgrPlatform.Modules.Features.Schedules;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Host;

@@ -1,6 +1,6 @@
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
 using MgrPlatform.TestKit.Hosting;

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Documents;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Features.Documents;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

@@ -1,6 +1,7 @@
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Documents;
+using MgrPlatform.Modules.Features.Documents;
 
 namespace MgrPlatform.Modules.Tests.Host;
 

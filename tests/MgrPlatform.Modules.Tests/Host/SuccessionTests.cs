@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
 using MgrPlatform.TestKit.Hosting;
@@ -47,7 +47,7 @@ public sealed class SuccessionTests
         {
             "store" => test.Backend.SetStoreAsync("mgr/notes/word", "new", Token),
             "option" => test.Backend.SetOptionAsync("mgr/notes/word", "new", Token),
-            _ => new Modules.Secrets.ModuleSecrets(test.Backend).SetAsync("notes", "word", "new", DateTimeOffset.UnixEpoch, Token),
+            _ => new Modules.Runs.Secrets.ModuleSecrets(test.Backend).SetAsync("notes", "word", "new", DateTimeOffset.UnixEpoch, Token),
         });
         await test.Host.StartAsync(Token);
         await test.Host.WhenSettledAsync(Token);

@@ -1,7 +1,7 @@
 using System.Text;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Jobs;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Features.Jobs;
 using MgrPlatform.Modules.Tests.Packages;
 using MgrPlatform.TestKit;
 

@@ -1,5 +1,5 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Jobs;
+using MgrPlatform.Modules.Features.Jobs;
 
 namespace MgrPlatform.Modules.Tests.Jobs;
 

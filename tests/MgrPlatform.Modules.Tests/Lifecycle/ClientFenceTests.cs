@@ -1,8 +1,10 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Tests.Services;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Runs.Declarations;
 using MgrPlatform.Modules.Tests.Services;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;

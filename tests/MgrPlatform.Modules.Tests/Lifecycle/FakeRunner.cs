@@ -1,7 +1,7 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Runtimes.Sampling;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Runtimes.Sampling;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 

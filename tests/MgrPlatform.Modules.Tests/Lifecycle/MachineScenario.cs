@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Settings;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 

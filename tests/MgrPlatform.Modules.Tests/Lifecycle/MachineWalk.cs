@@ -1,5 +1,5 @@
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Settings;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Routes;
+using MgrPlatform.Modules.Features.Routes;
 using MgrPlatform.Modules.Tests.Services;
 using MgrPlatform.TestKit.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.TestKit;
 

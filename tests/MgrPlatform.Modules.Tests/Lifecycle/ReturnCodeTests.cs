@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 

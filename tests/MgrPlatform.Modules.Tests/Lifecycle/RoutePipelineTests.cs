@@ -1,8 +1,9 @@
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Processes;
 using MgrPlatform.TestKit;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,6 +1,8 @@
-using MgrPlatform.Modules.Distribution;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Distribution;
 using MgrPlatform.Modules.Tests.Services;
 using MgrPlatform.TestKit;
 

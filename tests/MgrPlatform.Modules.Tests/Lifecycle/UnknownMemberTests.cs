@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runs.Logs;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;

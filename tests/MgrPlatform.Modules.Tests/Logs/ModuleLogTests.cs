@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runs.Logs;
 using MgrPlatform.TestKit;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

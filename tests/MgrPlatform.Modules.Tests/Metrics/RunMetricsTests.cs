@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Metrics;
+using MgrPlatform.Modules.Features.Metrics;
 using MgrPlatform.Modules.Tests.Services;
 
 namespace MgrPlatform.Modules.Tests.Metrics;

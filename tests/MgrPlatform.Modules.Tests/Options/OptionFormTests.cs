@@ -1,5 +1,5 @@
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Runs.Declarations;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Tests.Options;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Data.Options;
 
 namespace MgrPlatform.Modules.Tests.Options;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

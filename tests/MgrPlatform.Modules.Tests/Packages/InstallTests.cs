@@ -1,7 +1,7 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Distribution;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Features.Distribution;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

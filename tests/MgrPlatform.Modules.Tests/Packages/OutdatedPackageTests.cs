@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Distribution;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Distribution;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.Modules.Tests.Catalog;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;

@@ -1,9 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Packages;
@@ -174,7 +173,7 @@ public sealed class ReplacedDataTests
         Assert.True(StoreCopyRecord.Of(keys, "m") is { Copies: [{ WasRestored: true, IsLeftover: true }], Imports: ["4100.1-00"] });
         Assert.True(StoreCopyRecord.Of(keys, "m").Copies[0].IsAdditional);
         Assert.True(PendingChange.Find(keys, "m") is { IsPurge: true, IsUndo: true, NeededNoCopy: true, Request: "4100.2-00" });
-        var record = Modules.Packages.PackageRecords.Installations.Find(keys, "m").Value!;
+        var record = Modules.Runs.Packages.PackageRecords.Installations.Find(keys, "m").Value!;
         Assert.Equal((2, "7", "3"), (record.Current.StoreVersion, record.Options!["days"], record.RolledBackFrom));
     }
 

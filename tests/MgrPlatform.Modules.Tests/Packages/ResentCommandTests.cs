@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Packages;

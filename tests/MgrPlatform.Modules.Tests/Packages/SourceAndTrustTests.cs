@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.Modules.Tests.Catalog;
 using MgrPlatform.TestKit.Hosting;
 using Microsoft.AspNetCore.Builder;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Distribution;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Distribution;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Packages;

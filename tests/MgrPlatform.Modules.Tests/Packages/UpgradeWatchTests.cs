@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Packages;

@@ -1,5 +1,5 @@
 using System.Text;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Modules.Tests.Packages;
 

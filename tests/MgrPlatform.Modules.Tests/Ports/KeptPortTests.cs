@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

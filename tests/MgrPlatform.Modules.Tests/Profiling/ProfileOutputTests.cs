@@ -1,8 +1,8 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Profiling;
-using MgrPlatform.Modules.Runtimes.Sampling;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Features.Profiling;
+using MgrPlatform.Modules.Runs.Runtimes.Sampling;
 using MgrPlatform.Modules.Tests.Lifecycle;
 
 namespace MgrPlatform.Modules.Tests.Profiling;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Tests.Sandbox;
 using MgrPlatform.TestKit.Hosting;
 

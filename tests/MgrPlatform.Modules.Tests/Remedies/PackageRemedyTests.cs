@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.Modules.Tests.Packages;
 using MgrPlatform.TestKit.Hosting;
 

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Routes;
+using MgrPlatform.Modules.Features.Routes;
+using MgrPlatform.Modules.Runs.Logs;
 using MgrPlatform.TestKit;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Routes;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Features.Routes;
 using MgrPlatform.Modules.Tests.Services;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 

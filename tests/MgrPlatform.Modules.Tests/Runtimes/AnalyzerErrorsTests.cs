@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Runtimes.DotNet;
+using MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 namespace MgrPlatform.Modules.Tests.Runtimes;
 

@@ -1,5 +1,5 @@
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Runtimes.DotNet;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Runtimes.DotNet;
 using MgrPlatform.Modules.Tests.Catalog;
 
 namespace MgrPlatform.Modules.Tests.Runtimes;

@@ -1,5 +1,5 @@
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 
 namespace MgrPlatform.Modules.Tests.Runtimes;
 

@@ -1,5 +1,5 @@
 using System.Buffers;
-using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 namespace MgrPlatform.Modules.Tests.Runtimes;
 

@@ -2,8 +2,8 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Tests.Runtimes;

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Runtimes.Python;
+using MgrPlatform.Modules.Runs.Runtimes.Python;
 
 namespace MgrPlatform.Modules.Tests.Runtimes;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Sandbox.Kernel;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Sandbox;
+using MgrPlatform.Modules.Runs.Sandbox.Kernel;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

@@ -1,5 +1,5 @@
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Runtimes.Python;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
+using MgrPlatform.Modules.Runs.Runtimes.Python;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

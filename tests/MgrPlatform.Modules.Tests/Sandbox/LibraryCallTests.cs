@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Sandbox.Kernel;
+using MgrPlatform.Modules.Runs.Sandbox.Kernel;
 
 namespace MgrPlatform.Modules.Tests.Sandbox;
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Runs.Sandbox;
 
 namespace MgrPlatform.Modules.Tests.Sandbox;
 

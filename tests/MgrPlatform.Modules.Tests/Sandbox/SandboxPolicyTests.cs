@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Runtimes.Confined;
-using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Packages;
+using MgrPlatform.Modules.Runs.Runtimes.Confined;
+using MgrPlatform.Modules.Runs.Sandbox;
 using MgrPlatform.Modules.Tests.Packages;
 using MgrPlatform.TestKit.Hosting;
 

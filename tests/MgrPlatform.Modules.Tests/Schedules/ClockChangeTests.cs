@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Features.Schedules;
 
 namespace MgrPlatform.Modules.Tests.Schedules;
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Features.Schedules;
 
 namespace MgrPlatform.Modules.Tests.Schedules;
 

@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Schedules;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Schedules;
 
 namespace MgrPlatform.Modules.Tests.Schedules;
 

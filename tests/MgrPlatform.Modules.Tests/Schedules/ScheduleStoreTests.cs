@@ -1,6 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Features.Schedules;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
 

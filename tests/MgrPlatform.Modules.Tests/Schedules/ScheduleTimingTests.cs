@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Features.Schedules;
 using MgrPlatform.Modules.Tests.Services;
 using MgrPlatform.TestKit;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Runs.Secrets;
 using MgrPlatform.Modules.Tests.Services;
 using MgrPlatform.TestKit.Hosting;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Runs.Secrets;
 using MgrPlatform.Modules.Tests.Host;
 using MgrPlatform.Modules.Tests.Services;
 using MgrPlatform.TestKit;

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Runs.Secrets;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Secrets;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Documents;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Features.Documents;
 
 namespace MgrPlatform.Modules.Tests.Services;
 

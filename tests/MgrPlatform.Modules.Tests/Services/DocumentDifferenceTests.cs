@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Documents;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Features.Documents;
 
 namespace MgrPlatform.Modules.Tests.Services;
 

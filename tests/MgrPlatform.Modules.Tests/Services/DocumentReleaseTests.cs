@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Documents;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Features.Documents;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Sandbox;
 
 namespace MgrPlatform.Modules.Tests.Services;
 

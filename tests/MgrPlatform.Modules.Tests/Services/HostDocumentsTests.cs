@@ -1,8 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Reports;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Features.Reports;
 
 namespace MgrPlatform.Modules.Tests.Services;
 

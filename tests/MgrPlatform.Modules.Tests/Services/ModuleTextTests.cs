@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.Json;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
 
 namespace MgrPlatform.Modules.Tests.Services;
 

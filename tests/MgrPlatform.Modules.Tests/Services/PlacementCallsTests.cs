@@ -1,6 +1,6 @@
 using MgrPlatform.Contract;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Tests.Services;

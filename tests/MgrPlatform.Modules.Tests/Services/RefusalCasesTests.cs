@@ -2,9 +2,9 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Schedules;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Tables;
+using MgrPlatform.Modules.Features.Schedules;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Services;

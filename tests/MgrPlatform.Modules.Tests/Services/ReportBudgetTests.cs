@@ -1,7 +1,7 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Reports;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Features.Reports;
+using MgrPlatform.Modules.Runs.Logs;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;

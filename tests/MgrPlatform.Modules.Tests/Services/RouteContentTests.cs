@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using MgrPlatform.Modules.Routes;
+using MgrPlatform.Modules.Features.Routes;
 
 namespace MgrPlatform.Modules.Tests.Services;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Reports;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Reports;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

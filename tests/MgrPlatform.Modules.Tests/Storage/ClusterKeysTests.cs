@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 
 namespace MgrPlatform.Modules.Tests.Storage;
 

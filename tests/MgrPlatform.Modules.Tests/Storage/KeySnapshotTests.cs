@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 
 namespace MgrPlatform.Modules.Tests.Storage;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Tests.Sandbox;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;

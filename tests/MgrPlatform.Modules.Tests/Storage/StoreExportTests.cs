@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Storage;

@@ -1,9 +1,9 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Schedules;
-using MgrPlatform.Modules.Secrets;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Schedules;
+using MgrPlatform.Modules.Runs.Packages;
+using MgrPlatform.Modules.Runs.Secrets;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Storage;

@@ -1,10 +1,11 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Tests.Services;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.TestKit;

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Xml.Linq;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Data.Tables;
 using MgrPlatform.Modules.Tests.Services;
 
 namespace MgrPlatform.Modules.Tests.Tables;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
-using MgrPlatform.Modules.Placement;
+using MgrPlatform.Modules.Features.Placement;
 using MgrPlatform.Placement;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Hosting;

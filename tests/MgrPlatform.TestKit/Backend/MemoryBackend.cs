@@ -4,8 +4,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Storage;
 
 namespace MgrPlatform.TestKit.Backend;
 

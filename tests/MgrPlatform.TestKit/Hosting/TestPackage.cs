@@ -1,5 +1,5 @@
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.TestKit.Hosting;
 

@@ -5,9 +5,9 @@ using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Commands;
 using MgrPlatform.DevHost;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Features.Schedules;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Schedules;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Cli.Plugins.Testing;

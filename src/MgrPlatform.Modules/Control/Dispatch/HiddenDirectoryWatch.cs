@@ -1,10 +1,11 @@
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Logs;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Dispatch;
+namespace MgrPlatform.Modules.Control.Dispatch;
 
 /// <summary>Keeps each module's <see cref="CodeSource"/> current, and reports a change to a directory that is not loaded.</summary>
 internal sealed class HiddenDirectoryWatch(HostEnvironment env)

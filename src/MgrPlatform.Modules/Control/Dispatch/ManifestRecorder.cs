@@ -1,10 +1,11 @@
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Dispatch;
+namespace MgrPlatform.Modules.Control.Dispatch;
 
 /// <summary>
 /// Keeps the <see cref="ManifestRecord"/> of each running Python module current. Others cannot load without a manifest.

@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Declarations;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Dispatch;
+namespace MgrPlatform.Modules.Control.Dispatch;
 
 /// <summary>Tracks the available and enabled modules. Gives each plugin an agent and passes it the desired state.</summary>
 internal sealed partial class ModuleRegistry(

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Storage;
 using Change = System.Collections.Generic.KeyValuePair<string, string?>;
 using Writes = System.Collections.Generic.Dictionary<string, string?>;
 
-namespace MgrPlatform.Modules.Dispatch;
+namespace MgrPlatform.Modules.Control.Dispatch;
 
 /// <summary>
 /// Turns changed keys into what each module's runs are sent. They get a whole transaction when its record appears, and not its keys one

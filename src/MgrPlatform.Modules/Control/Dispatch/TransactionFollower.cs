@@ -1,10 +1,10 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Settings;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Dispatch;
+namespace MgrPlatform.Modules.Control.Dispatch;
 
 /// <summary>
 /// A module's next write finishes an interrupted <see cref="StoreTransaction"/>. This covers the modules that write nothing.

@@ -1,8 +1,9 @@
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Logs;
 
-namespace MgrPlatform.Modules.Dispatch;
+namespace MgrPlatform.Modules.Control.Dispatch;
 
 /// <summary>
 /// Reloads a warm module on a standby when its state has changed, so that a failover rarely has to. The rate is limited, because the

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Guards;
+namespace MgrPlatform.Modules.Control.Guards;
 
 /// <summary>A command as the action log and the audit log show it: on one line, of bounded length, and without secrets.</summary>
 /// <param name="HidesSomething">An error message about this command might repeat a secret.</param>

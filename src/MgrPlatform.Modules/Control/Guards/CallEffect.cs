@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Guards;
+namespace MgrPlatform.Modules.Control.Guards;
 
 /// <summary>The most that a runner's call can do. It decides which guards the host applies. The values are in ascending order.</summary>
 internal enum CallEffect

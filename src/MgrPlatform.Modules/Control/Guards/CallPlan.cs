@@ -1,7 +1,7 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
-namespace MgrPlatform.Modules.Guards;
+namespace MgrPlatform.Modules.Control.Guards;
 
 /// <summary>
 /// What a valid call is going to do. A handler only returns the plan. The host decides whether and when the plan's delegate runs.

@@ -1,8 +1,8 @@
 using System.Collections.Frozen;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Guards;
+namespace MgrPlatform.Modules.Control.Guards;
 
 /// <summary>Decides whether a module's command or remote call may change something.</summary>
 internal static class ChangeRules

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Guards;
+namespace MgrPlatform.Modules.Control.Guards;
 
 /// <summary>Why a module's manifest does not allow a call.</summary>
 /// <param name="What">Completes the sentence "The module may not …".</param>

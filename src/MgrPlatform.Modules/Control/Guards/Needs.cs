@@ -1,7 +1,7 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Guards;
+namespace MgrPlatform.Modules.Control.Guards;
 
 /// <summary>Compares a call with the module's manifest.</summary>
 /// <returns>Null if the call is allowed.</returns>

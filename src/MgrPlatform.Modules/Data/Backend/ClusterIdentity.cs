@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>Which cluster, and which of its managers, the host runs in.</summary>
 /// <param name="ManagerId">The manager's name without its type: <c>x</c>.</param>

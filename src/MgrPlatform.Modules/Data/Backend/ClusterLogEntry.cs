@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>A line for the cluster log.</summary>
 /// <param name="Channel"><c>cluster</c> or <c>audit</c>.</param>

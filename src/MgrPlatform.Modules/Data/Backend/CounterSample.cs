@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>One reading. Times are seconds since 1970.</summary>
 /// <param name="Value">The value; of an average, the sum (time counters in nanoseconds, as Ceph sends them).</param>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>A perf counter's description as the daemon declared it.</summary>
 /// <param name="Path">Its full name: <c>osd.op_w</c>.</param>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>A daemon's type and id: <c>osd</c>, <c>0</c>.</summary>
 public readonly record struct DaemonKey(string Type, string Id)

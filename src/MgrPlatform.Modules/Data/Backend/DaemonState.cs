@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>What is known of one daemon. An immutable snapshot but for <see cref="Counters"/>, whose series grow.</summary>
 /// <param name="Metadata">As the daemon reported it, <c>hostname</c> and <c>ceph_version</c> included.</param>

@@ -1,7 +1,7 @@
 using System.Buffers;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>One immutable version of a snapshot document. Its JSON is serialized at most once, on the first request.</summary>
 public sealed class Document

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>The named documents of a cluster. Written by one loop, read from any thread.</summary>
 public sealed class DocumentSet

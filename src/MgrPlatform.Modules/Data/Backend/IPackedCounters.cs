@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>Counters of a daemon whose newest values are stored contiguously.</summary>
 public interface IPackedCounters

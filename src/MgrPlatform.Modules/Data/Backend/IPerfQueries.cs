@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>The performance queries whose results daemons include in their reports. Thread-safe.</summary>
 public interface IPerfQueries

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>
 /// Stores values that are larger than one key of the monitors, as the keys <c>PREFIX/UPLOAD/0</c>, <c>PREFIX/UPLOAD/1</c> and so on.

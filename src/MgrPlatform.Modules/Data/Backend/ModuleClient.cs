@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>A client of the cluster that a module has itself, such as librados.</summary>
 /// <param name="Name">The module's name, or one that it chose.</param>

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Data.Options;
 
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>What is reported to the cluster about a module, running or not.</summary>
 /// <param name="Reason">Why it cannot run; empty when it can.</param>

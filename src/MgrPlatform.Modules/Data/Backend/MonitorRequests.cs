@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>The host's own commands to the monitors. A refusal is thrown as a <see cref="CommandException"/>.</summary>
 internal static class MonitorRequests

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>Ceph's names for the notifications that a module can receive.</summary>
 public static class NotifyTypes

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>The arguments of the document <c>daemon_options</c>.</summary>
 /// <param name="Options">The type is <c>mon</c>, <c>mgr</c> or <c>osd</c>.</param>

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>
 /// A daemon's perf counter: its schema and a short, bounded history. Safe to read while it grows.

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>What OSDs or metadata servers are to count, for each distinct key. The numbers are Ceph's.</summary>
 /// <param name="Service"><c>osd</c> or <c>mds</c>.</param>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>What a query has found since it was last asked.</summary>
 /// <param name="Rows">Two numbers for each of the query's counters.</param>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>Long work of a module, shown by <c>ceph -s</c>.</summary>
 /// <param name="Fraction">From 0 to 1.</param>

@@ -2,7 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Basics;
+namespace MgrPlatform.Modules.Data.Basics;
 
 /// <summary>Reads the parameters of a call, which come from a module and may be anything.</summary>
 internal static class CallParameters

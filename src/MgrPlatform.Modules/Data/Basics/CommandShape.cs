@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace MgrPlatform.Modules.Basics;
+namespace MgrPlatform.Modules.Data.Basics;
 
 /// <summary>Checks that a command can be carried in a message to or from a module, so that a bad one affects only its sender.</summary>
 internal static class CommandShape

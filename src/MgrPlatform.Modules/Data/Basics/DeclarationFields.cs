@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Basics;
+namespace MgrPlatform.Modules.Data.Basics;
 
 /// <summary>Reads members of JSON that comes from a module. A <see cref="FormatException"/> names the member that is wrong.</summary>
 internal static class DeclarationFields

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Basics;
+namespace MgrPlatform.Modules.Data.Basics;
 
 /// <summary>
 /// Moves text such as a command's output into and out of JSON. The usual methods refuse a string above 166 MB, and need up to six times

@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Basics;
+namespace MgrPlatform.Modules.Data.Basics;
 
 /// <summary>Decides whether an unknown member is a misspelling of a valid one.</summary>
 internal static class MemberNames

@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Basics;
+namespace MgrPlatform.Modules.Data.Basics;
 
 /// <summary>Cleans text that comes from a module before it reaches a terminal or a log.</summary>
 internal static class ModuleText

@@ -1,6 +1,6 @@
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Basics;
+namespace MgrPlatform.Modules.Data.Basics;
 
 /// <summary>Folders that only the manager's user may access.</summary>
 internal static class PrivateFolder

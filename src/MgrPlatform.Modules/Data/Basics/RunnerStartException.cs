@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Basics;
+namespace MgrPlatform.Modules.Data.Basics;
 
 /// <summary>A runner failed to start. The message gives the reason, with the exit code and last log lines where there are any.</summary>
 /// <param name="message">For an operator.</param>

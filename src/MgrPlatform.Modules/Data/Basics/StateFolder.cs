@@ -1,6 +1,6 @@
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Basics;
+namespace MgrPlatform.Modules.Data.Basics;
 
 /// <summary>A host's state directory, whose content only the host's user may access.</summary>
 internal static class StateFolder

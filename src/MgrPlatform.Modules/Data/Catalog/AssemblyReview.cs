@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>The mistakes that the metadata of a .NET module's assembly shows.</summary>
 internal sealed class AssemblyReview

@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>
 /// The files from which source plugins are built. A build reports those outside the plugin's folder, such as referenced projects, and

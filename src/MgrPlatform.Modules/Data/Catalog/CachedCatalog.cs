@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>
 /// Scans the plugin paths repeatedly, and reads a folder again only if one of its entries has changed. Checking a folder costs one

@@ -1,7 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>One thing that <c>capabilities</c> in a manifest can allow.</summary>
 /// <param name="Field">The field of <c>capabilities</c>, such as <c>documents</c>.</param>

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>
 /// <c>"compatibility": "ceph-mgr"</c> gives a module a name and a version for a package, and keeps the behavior that it has without a

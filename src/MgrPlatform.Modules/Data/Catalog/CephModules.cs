@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Recognizes the modules that Ceph ships. The directory is not enough, because other modules are installed there too.</summary>
 public static class CephModules

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Where a module's newest code comes from, and which directories that hides.</summary>
 /// <param name="Hidden">In their order of precedence.</param>

@@ -1,7 +1,7 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>The prefixes that a manifest can list under <c>capabilities.commands</c>.</summary>
 public static class CommandNames

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>One cgroup that has a memory limit.</summary>
 /// <param name="UsedBytes">What the kernel cannot reclaim. That includes files in /dev/shm, but not the file cache.</param>

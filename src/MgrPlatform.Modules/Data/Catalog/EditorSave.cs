@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Distinguishes the save of one file, which is complete at once, from a checkout or a copy, which may not be.</summary>
 internal static class EditorSave

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>What an entry of a plugin's folder is to the plugin. An entry has at most the role of its directory.</summary>
 public enum FileRole

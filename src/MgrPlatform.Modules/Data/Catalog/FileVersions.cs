@@ -1,7 +1,7 @@
 using System.Text;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>The state of a set of files at one moment. Immutable.</summary>
 internal sealed class FileVersions

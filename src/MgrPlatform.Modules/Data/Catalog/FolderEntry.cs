@@ -1,6 +1,6 @@
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>A file or directory of a plugin.</summary>
 /// <param name="Path">Below the plugin's folder, as the module opens it.</param>

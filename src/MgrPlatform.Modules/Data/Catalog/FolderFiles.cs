@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>
 /// The one list of a plugin's files, for the watcher, the stamp, the permission check, the sandbox and the packer. A symbolic link

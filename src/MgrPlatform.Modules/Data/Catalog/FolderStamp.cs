@@ -1,8 +1,8 @@
 using System.Text;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>A number that changes when a file of a folder is added, removed, replaced or written.</summary>
 internal static class FolderStamp

@@ -1,6 +1,6 @@
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>
 /// Code that runs as the manager, and the settings that a sidecar obeys, must be writable only by the process's user and root.

@@ -1,6 +1,6 @@
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Sets the inotify watches that report a change to a folder's entries, or to a link that leads to one of them.</summary>
 internal static class FolderWatch

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>The files on a manager's own disks that decide whether a module can run. The life cycle's simulation replaces them.</summary>
 internal interface ILocalFiles

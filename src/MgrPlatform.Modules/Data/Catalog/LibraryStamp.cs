@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Numbers that change with a plugin's <c>site-packages</c> or <c>node_modules</c>. Valid only within one process.</summary>
 /// <param name="Code">Covers the files that can be imported.</param>

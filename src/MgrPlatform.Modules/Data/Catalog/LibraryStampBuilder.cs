@@ -1,6 +1,6 @@
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Computes a <see cref="LibraryStamp"/> from a plugin's entries. Each directory must directly precede its contents.</summary>
 internal sealed class LibraryStampBuilder

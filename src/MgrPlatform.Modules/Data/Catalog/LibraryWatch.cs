@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>
 /// Decides when changed libraries reload a module. File times do not show who has written a file, so a copy that resumes after a pause

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <inheritdoc cref="ILocalFiles"/>
 internal sealed class LocalFiles(bool hasWorkingCopies, string packageDirectory) : ILocalFiles

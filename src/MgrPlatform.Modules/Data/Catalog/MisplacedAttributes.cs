@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Reflection.Metadata;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Finds the handlers and options of a .NET module that are in a place where the SDK does not look for them.</summary>
 internal sealed class MisplacedAttributes

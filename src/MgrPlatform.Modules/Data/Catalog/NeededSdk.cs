@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>
 /// The manifest field in which a .NET package records the SDK of its assembly, which does not load on a manager with an earlier SDK. Such a

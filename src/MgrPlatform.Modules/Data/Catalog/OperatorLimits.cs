@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>
 /// The limits that an operator sets as options of a module. They override the manifest, which ceph-mgr's modules do not have.

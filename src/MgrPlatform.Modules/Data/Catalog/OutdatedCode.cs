@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>
 /// Recognizes code that asks for the behavior of an earlier mgrp, which no longer exists. Such code is not started, because it would

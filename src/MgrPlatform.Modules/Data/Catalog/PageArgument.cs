@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>What a page suggests in every field for one argument. Members that the manifest omits are empty.</summary>
 /// <param name="Choices">A list that the console reads from the cluster, such as <c>pools</c>.</param>

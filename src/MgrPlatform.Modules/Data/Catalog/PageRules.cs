@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Checks a manifest's pages against the commands that the module declares when it loads.</summary>
 internal static class PageRules

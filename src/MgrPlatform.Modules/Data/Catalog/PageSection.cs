@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>A table, chart, form or job list on a module's page. Members that the view does not use are empty.</summary>
 public sealed record PageSection(string View)

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>The value from which the console marks the cells of some columns.</summary>
 /// <param name="Level"><c>warning</c> or <c>critical</c>.</param>

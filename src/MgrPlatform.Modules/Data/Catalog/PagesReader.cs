@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Reads the <c>pages</c> of a manifest.</summary>
 internal sealed class PagesReader(List<string> problems)

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>A plugin folder as it was found, fit to run or not.</summary>
 /// <param name="Name">The module's name; see <see cref="PluginOrigin"/>.</param>

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>What a module may do. What is not named is denied; a plugin of ceph-mgr, which has no manifest, may do everything.</summary>
 public sealed record PluginCapabilities

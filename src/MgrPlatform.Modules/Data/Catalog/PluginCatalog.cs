@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Finds plugins in the plugin paths. It keeps no state, so the host compares the results of successive scans.</summary>
 public static class PluginCatalog

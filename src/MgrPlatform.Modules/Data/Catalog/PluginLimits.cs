@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>A module's resource limits. Exceeding one affects only that module.</summary>
 public sealed record PluginLimits

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>A plugin's <c>plugin.json</c>, validated; the schema is plugin-sdk/protocol/manifest.schema.json.</summary>
 /// <param name="Entry">A file inside the folder, or null for the language's default.</param>

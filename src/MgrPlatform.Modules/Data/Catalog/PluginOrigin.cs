@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>How a plugin's folder was selected, which decides how strictly it is read.</summary>
 public enum PluginOrigin

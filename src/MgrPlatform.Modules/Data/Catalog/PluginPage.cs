@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>A module's page in the console.</summary>
 /// <param name="Command">The command of a page that consists of one table, or empty if the manifest lists sections.</param>

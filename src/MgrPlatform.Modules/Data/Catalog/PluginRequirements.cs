@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>A manifest's <c>requires</c>: what a cluster must have before the package is installed.</summary>
 public sealed record PluginRequirements

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Finds the keys that occur more than once in one JSON object. The reader uses the last one and drops the others.</summary>
 internal static class RepeatedKeys

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Reads a manifest's <c>requires</c> object.</summary>
 /// <param name="problems">Receives everything that is wrong, each with the field's name.</param>

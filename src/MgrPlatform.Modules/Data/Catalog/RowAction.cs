@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>A button in each row of a section. One of <paramref name="Command"/> and <paramref name="Input"/> is empty.</summary>
 /// <param name="Command">The command to run, with the row's cells as the arguments of the same names.</param>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>The files and directories that a sandbox grants for reading, or for writing.</summary>
 /// <param name="Paths">Absolute and normalized. A directory includes everything below it.</param>

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Reads a <c>sandbox</c> object, from a manifest or from the option <c>mgr/NAME/sandbox</c>.</summary>
 /// <param name="problems">Receives everything that is wrong, each with the field's name.</param>

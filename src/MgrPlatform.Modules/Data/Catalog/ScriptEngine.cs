@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>What runs a JavaScript module.</summary>
 public enum ScriptEngine

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>Advice on the entries of <c>capabilities.store</c>. They are prefixes, in which <c>*</c> is an ordinary character.</summary>
 internal static class StorePrefixes

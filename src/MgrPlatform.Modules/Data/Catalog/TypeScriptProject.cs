@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Script;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>
 /// Distinguishes TypeScript plugins whose sources the runner loads from those that a build script compiles. Only <c>mgrp module dev</c> and

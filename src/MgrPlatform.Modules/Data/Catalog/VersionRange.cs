@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace MgrPlatform.Modules.Catalog;
+namespace MgrPlatform.Modules.Data.Catalog;
 
 /// <summary>
 /// Comparisons that a version must all satisfy, such as <c>&gt;=18, &lt;21</c>. Only as many numbers are compared as a bound has, so

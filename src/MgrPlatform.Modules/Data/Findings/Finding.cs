@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Findings;
+namespace MgrPlatform.Modules.Data.Findings;
 
 /// <summary>One of a command's findings. Each text is one printable line, and is empty if the module has omitted it.</summary>
 internal sealed partial record Finding

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using MgrPlatform.Contract;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Data.Tables;
 
-namespace MgrPlatform.Modules.Findings;
+namespace MgrPlatform.Modules.Data.Findings;
 
 /// <summary>Writes findings for the structured formats and for routes. An omitted text is null.</summary>
 internal sealed class FindingsJson(Utf8JsonWriter json)

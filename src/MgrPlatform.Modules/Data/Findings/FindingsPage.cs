@@ -1,8 +1,8 @@
 using System.Text.Json;
 using MgrPlatform.Contract;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Data.Tables;
 
-namespace MgrPlatform.Modules.Findings;
+namespace MgrPlatform.Modules.Data.Findings;
 
 /// <summary>Writes findings as the sections of a console page.</summary>
 internal sealed class FindingsPage(Utf8JsonWriter json)

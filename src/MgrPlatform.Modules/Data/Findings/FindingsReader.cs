@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Tables;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
+using MgrPlatform.Modules.Data.Tables;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
-namespace MgrPlatform.Modules.Findings;
+namespace MgrPlatform.Modules.Data.Findings;
 
 /// <summary>Reads the <c>findings</c> of a command's result. A <see cref="FormatException"/> names the member that is wrong.</summary>
 /// <param name="where">The path of the object, such as <c>items[0].</c></param>

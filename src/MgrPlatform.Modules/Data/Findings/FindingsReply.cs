@@ -2,9 +2,9 @@ using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Data.Tables;
 
-namespace MgrPlatform.Modules.Findings;
+namespace MgrPlatform.Modules.Data.Findings;
 
 /// <summary>Turns a command's findings into its output and return code.</summary>
 internal static class FindingsReply

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Findings;
+namespace MgrPlatform.Modules.Data.Findings;
 
 /// <summary>Lines of text or a table, after the findings. A table with a chart is not printed as text.</summary>
 internal sealed partial record FindingsSection

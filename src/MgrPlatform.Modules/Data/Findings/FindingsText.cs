@@ -1,7 +1,7 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Data.Tables;
 
-namespace MgrPlatform.Modules.Findings;
+namespace MgrPlatform.Modules.Data.Findings;
 
 /// <summary>Findings in the plain format. A fix is never wrapped, so that it can be pasted.</summary>
 /// <param name="terminal">Null for a pipe or Ceph's CLI. Then only the paragraphs are wrapped, and nothing has color.</param>

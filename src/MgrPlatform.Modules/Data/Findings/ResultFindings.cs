@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Findings;
+namespace MgrPlatform.Modules.Data.Findings;
 
 /// <summary>The findings that a module's command has returned.</summary>
 internal sealed partial record ResultFindings

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Findings;
+namespace MgrPlatform.Modules.Data.Findings;
 
 /// <summary>In ascending order.</summary>
 internal enum Severity

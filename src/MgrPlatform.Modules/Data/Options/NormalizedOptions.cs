@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Options;
+namespace MgrPlatform.Modules.Data.Options;
 
 /// <summary>
 /// Writes the <c>normalized</c> member of the runner protocol. A module reads its options before the host knows their types, so the

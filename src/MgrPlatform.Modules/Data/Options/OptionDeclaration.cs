@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 
-namespace MgrPlatform.Modules.Options;
+namespace MgrPlatform.Modules.Data.Options;
 
 /// <summary>A module option as the module declared it.</summary>
 /// <param name="Type">One of <c>uint int str float bool addr addrvec uuid size secs millisecs</c>.</param>

@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace MgrPlatform.Modules.Options;
+namespace MgrPlatform.Modules.Data.Options;
 
 /// <summary>The options of one module, its own and the four that every module has, and what values they take.</summary>
 public sealed class OptionTable

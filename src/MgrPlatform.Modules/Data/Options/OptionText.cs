@@ -2,7 +2,7 @@ using System.Globalization;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 
-namespace MgrPlatform.Modules.Options;
+namespace MgrPlatform.Modules.Data.Options;
 
 /// <summary>Gives a module option's text to <see cref="ConfigValue"/>, and types the result.</summary>
 internal static class OptionText

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Options;
+namespace MgrPlatform.Modules.Data.Options;
 
 /// <summary>Ceph's names of the types that an option can have.</summary>
 public static class OptionTypes

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>
 /// Makes the commands that messages suggest work where this host runs. A message quotes a command as it is typed for a manager, as in

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>Runs a module under its language's debugger, without a sandbox, timeouts or resource limits.</summary>
 /// <param name="Report">Shows the author how to attach, and when the module waits for that.</param>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>A module's request for a document.</summary>
 /// <param name="MaskSecrets">Replaces the module's secret options and arguments in a text.</param>

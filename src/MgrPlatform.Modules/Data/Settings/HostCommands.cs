@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>
 /// The built-in commands that a sidecar handles instead of the cluster. Each is given by how it begins. A command is written without

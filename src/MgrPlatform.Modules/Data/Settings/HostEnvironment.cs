@@ -1,8 +1,8 @@
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Catalog;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>What the host gets from its owner. It holds none of the host's own services.</summary>
 internal sealed record HostEnvironment(ModuleHostOptions Options, IModuleBackend Backend, TimeProvider Time, ILoggerFactory Loggers)

@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>Records or replaces the replies to modules' commands, once the manifest and the mode have allowed them. Thread-safe.</summary>
 public interface ICommandInterceptor

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>Records or replaces the cluster data that modules read, once the manifest has allowed the read. Thread-safe.</summary>
 public interface IDocumentInterceptor

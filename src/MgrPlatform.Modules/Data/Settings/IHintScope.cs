@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>The modules of this host that a suggested command can refer to. Any other module is the cluster's.</summary>
 internal interface IHintScope

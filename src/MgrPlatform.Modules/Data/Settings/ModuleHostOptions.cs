@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>Where the module host finds things, and how patient it is.</summary>
 public sealed record ModuleHostOptions
@@ -12,7 +12,7 @@ public sealed record ModuleHostOptions
     /// <summary>Folders of plugins, or plugin folders; of two with one name the first wins.</summary>
     public ImmutableArray<string> PluginPaths { get; init; } = [];
 
-    /// <summary>A path that is itself a plugin folder is read as <see cref="Catalog.PluginOrigin.WorkingCopy"/>.</summary>
+    /// <summary>A path that is itself a plugin folder is read as <see cref="PluginOrigin.WorkingCopy"/>.</summary>
     public bool HasWorkingCopies { get; init; }
 
     /// <summary>What must outlive a restart: the modules' private data, shadow copies of built plugins. Created 0700.</summary>

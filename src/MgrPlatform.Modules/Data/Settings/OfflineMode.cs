@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>Lets <c>mgrp module check</c> start modules without the network, so that their handlers cannot send real alerts.</summary>
 public sealed class OfflineMode

@@ -1,7 +1,7 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>A command that a module sends.</summary>
 /// <param name="IsLocal">The module host or one of its modules handles it.</param>

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>How a module's librados authenticates. The module gets the paths of the configuration and keyring.</summary>
 /// <param name="Name">The entity, with its type: <c>mgr.y</c>.</param>

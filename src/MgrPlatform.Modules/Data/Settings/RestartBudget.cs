@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Settings;
+namespace MgrPlatform.Modules.Data.Settings;
 
 /// <summary>How often a failing module is started again, and how patiently.</summary>
 public sealed record RestartBudget

@@ -3,7 +3,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Storage;
+namespace MgrPlatform.Modules.Data.Storage;
 
 /// <summary>
 /// A manager's copy of stored keys. Only the subscription changes it, so it follows the order of the commits and a value never goes back.

@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 
-namespace MgrPlatform.Modules.Storage;
+namespace MgrPlatform.Modules.Data.Storage;
 
 /// <summary>
 /// The values of a <see cref="StoreExport"/>, left in the form in which the manager already has them. Each access makes a new array,

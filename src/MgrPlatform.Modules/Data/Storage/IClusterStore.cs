@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Storage;
+namespace MgrPlatform.Modules.Data.Storage;
 
 /// <summary>The part of the monitors' key-value store that belongs to the managers.</summary>
 public interface IClusterStore

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Storage;
+namespace MgrPlatform.Modules.Data.Storage;
 
 /// <summary>Where the keys of a <see cref="ClusterKeys"/> are stored. A null value is a key that does not exist.</summary>
 public interface IKeySource

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Pair = System.Collections.Generic.KeyValuePair<string, string>;
 
-namespace MgrPlatform.Modules.Storage;
+namespace MgrPlatform.Modules.Data.Storage;
 
 /// <summary>Keys and values at one moment, in ordinal order. Unlike a sorted dictionary, it finds a prefix without a scan.</summary>
 [SuppressMessage("Naming", "CA1710", Justification = "Callers need to know that it is immutable.")]

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Storage;
+namespace MgrPlatform.Modules.Data.Storage;
 
 /// <summary>Finds the records that cannot be read. It decodes a record only when that has changed. Not thread-safe.</summary>
 internal sealed class RecordCheck(IEnumerable<RecordSet> sets)

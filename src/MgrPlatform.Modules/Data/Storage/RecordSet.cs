@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Storage;
+namespace MgrPlatform.Modules.Data.Storage;
 
 /// <summary>A record that was looked up. A missing one has neither a value nor a problem.</summary>
 /// <param name="Problem">Why it cannot be read. It never quotes the stored text, which may be a secret.</param>

@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Storage;
+namespace MgrPlatform.Modules.Data.Storage;
 
 /// <summary>A module's whole store, as <c>module export</c> prints it and <c>module import</c> reads it.</summary>
 /// <param name="Module">The module that the data was exported from.</param>

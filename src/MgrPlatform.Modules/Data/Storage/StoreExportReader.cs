@@ -4,9 +4,9 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Storage;
+namespace MgrPlatform.Modules.Data.Storage;
 
 /// <summary>Reads the file of a <see cref="StoreExport"/>. An import replaces data, so anything doubtful is refused.</summary>
 /// <remarks>It does not use <see cref="JsonDocument"/>, which takes a buffer of up to twice the file's size and never frees it.</remarks>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Storage;
+namespace MgrPlatform.Modules.Data.Storage;
 
 /// <summary>A stored key or option of the form <c>mgr/OWNER/NAME</c>.</summary>
 /// <param name="Owner">A module, or a part of the host. The host's parts begin with a dot, which a module's name cannot.</param>

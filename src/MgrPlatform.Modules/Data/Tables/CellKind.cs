@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Tables;
+namespace MgrPlatform.Modules.Data.Tables;
 
 /// <summary>How the plain format prints the numbers of a column.</summary>
 internal enum CellKind

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
-namespace MgrPlatform.Modules.Tables;
+namespace MgrPlatform.Modules.Data.Tables;
 
 /// <summary>Rounds and adds cells. It calculates in decimal, so that 2.675 rounds up and 0.1 + 0.2 is 0.3.</summary>
 internal static class CellMath

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Tables;
+namespace MgrPlatform.Modules.Data.Tables;
 
 /// <summary>Prints a table's cells. The same value gives the same text, whichever language has serialized it.</summary>
 internal static class CellText

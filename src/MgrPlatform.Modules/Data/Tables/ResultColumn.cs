@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Tables;
+namespace MgrPlatform.Modules.Data.Tables;
 
 /// <param name="Key">Its name in JSON, YAML and XML.</param>
 /// <param name="Title">Its heading in the plain format.</param>

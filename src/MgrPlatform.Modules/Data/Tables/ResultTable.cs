@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
+using MgrPlatform.Modules.Data.Basics;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
-namespace MgrPlatform.Modules.Tables;
+namespace MgrPlatform.Modules.Data.Tables;
 
 /// <summary>The table that a module's command has returned. Each row has one cell for each column.</summary>
 internal sealed record ResultTable(ImmutableArray<ResultColumn> Columns, ImmutableArray<JsonElement[]> Rows)

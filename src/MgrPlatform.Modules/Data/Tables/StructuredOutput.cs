@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Xml;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Tables;
+namespace MgrPlatform.Modules.Data.Tables;
 
 /// <summary>Rows or tables as JSON, YAML or XML. The YAML is what <c>mgrp ceph</c> makes of the JSON, so both CLIs agree.</summary>
 internal static class StructuredOutput

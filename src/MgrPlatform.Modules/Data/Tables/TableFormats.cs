@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Tables;
+namespace MgrPlatform.Modules.Data.Tables;
 
 /// <summary>Writes a table as JSON.</summary>
 internal static class TableFormats

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
-namespace MgrPlatform.Modules.Tables;
+namespace MgrPlatform.Modules.Data.Tables;
 
 /// <summary>The table, or the tables by key, that a command or a route has returned.</summary>
 /// <param name="Tables">A single table has an empty key.</param>

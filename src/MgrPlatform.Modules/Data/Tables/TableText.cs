@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace MgrPlatform.Modules.Tables;
+namespace MgrPlatform.Modules.Data.Tables;
 
 /// <summary>A table in the plain format.</summary>
 internal static class TableText

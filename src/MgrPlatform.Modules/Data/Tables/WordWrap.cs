@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace MgrPlatform.Modules.Tables;
+namespace MgrPlatform.Modules.Data.Tables;
 
 /// <summary>Wraps text at spaces. A word that is too long, such as a URL, stays whole.</summary>
 internal static class WordWrap

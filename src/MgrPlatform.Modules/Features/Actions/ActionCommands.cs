@@ -2,15 +2,16 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Data.Tables;
+using MgrPlatform.Modules.Runs.Sandbox;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Actions;
+namespace MgrPlatform.Modules.Features.Actions;
 
 /// <summary>The commands <c>module mode</c> and <c>module actions</c>.</summary>
 internal sealed class ActionCommands(HostEnvironment env, ModuleDirectory modules, ModuleModes modes, ActionLog actionLog) : IHostFeature

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace MgrPlatform.Modules.Actions;
+namespace MgrPlatform.Modules.Features.Actions;
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,

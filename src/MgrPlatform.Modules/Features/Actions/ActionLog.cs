@@ -1,7 +1,7 @@
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Actions;
+namespace MgrPlatform.Modules.Features.Actions;
 
 /// <summary>
 /// The action logs of all modules. They are kept in the monitors' key-value store, and written there in the background, so that a module

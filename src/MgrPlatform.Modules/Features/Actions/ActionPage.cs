@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Actions;
+namespace MgrPlatform.Modules.Features.Actions;
 
 /// <summary>The stored form of a few consecutive actions: the value of one key.</summary>
 internal sealed record ActionPage(int Format, ModuleAction[] Actions)

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace MgrPlatform.Modules.Actions;
+namespace MgrPlatform.Modules.Features.Actions;
 
 /// <summary>
 /// The latest actions of one module, and which of their pages must be stored. The pages reuse a fixed set of keys, so the log is bounded

@@ -1,9 +1,9 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using static MgrPlatform.Modules.Basics.CallParameters;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using static MgrPlatform.Modules.Data.Basics.CallParameters;
 
-namespace MgrPlatform.Modules.Actions;
+namespace MgrPlatform.Modules.Features.Actions;
 
 /// <summary>The HTTP client for which <c>rest</c> sends a command.</summary>
 /// <param name="Key">The name of its API key.</param>

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Actions;
+namespace MgrPlatform.Modules.Features.Actions;
 
 /// <summary>
 /// Finds out whether a module without a manifest uses librados, from its source. This only makes the refusal of observe mode early and

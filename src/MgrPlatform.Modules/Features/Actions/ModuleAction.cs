@@ -1,9 +1,11 @@
-namespace MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Control.Guards;
+
+namespace MgrPlatform.Modules.Features.Actions;
 
 /// <summary>One entry of a module's action log.</summary>
 /// <param name="Number">Counts the module's actions from 1.</param>
 /// <param name="Trigger">What the module was doing: <c>serve</c>, <c>notification osd_map</c> and so on.</param>
-/// <param name="Command">See <see cref="Guards.ActionText"/>.</param>
+/// <param name="Command">See <see cref="ActionText"/>.</param>
 /// <param name="Result">One of the constants of this type.</param>
 /// <param name="Code">0 or a negative errno value.</param>
 /// <param name="Message">Why it failed or was denied; otherwise empty.</param>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Actions;
+namespace MgrPlatform.Modules.Features.Actions;
 
 /// <summary>Whether a module's stored data may claim changes that observe mode has only pretended to make.</summary>
 internal enum Pretense

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Runs.Secrets;
 
-namespace MgrPlatform.Modules.Actions;
+namespace MgrPlatform.Modules.Features.Actions;
 
 /// <summary>
 /// The keys in which the managers keep modes, action logs, trusted keys and packages. A module that could write them could leave observe

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Actions;
+namespace MgrPlatform.Modules.Features.Actions;
 
 /// <summary>Which key each unconfined run got for librados. A run keeps that key until it exits. Thread-safe.</summary>
 internal sealed class RunLogins

@@ -1,6 +1,7 @@
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
 
-namespace MgrPlatform.Modules.Administration;
+namespace MgrPlatform.Modules.Features.Administration;
 
 /// <summary>Inspects a disabled module for a command that needs its declarations before the host's loop has reached it.</summary>
 internal sealed class EarlyInspection(ModuleCommandTable commands, HostSignals signals)

@@ -1,15 +1,15 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Reports;
-using MgrPlatform.Modules.Routes;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Reports;
+using MgrPlatform.Modules.Features.Routes;
 
-namespace MgrPlatform.Modules.Administration;
+namespace MgrPlatform.Modules.Features.Administration;
 
 /// <summary>The document from which <c>rest</c> learns each module's routes, pages, advice and mode. Thread-safe.</summary>
 internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modules, HealthKeeper checks, ModuleModes modes) : IHostFeature

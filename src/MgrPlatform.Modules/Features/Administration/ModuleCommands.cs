@@ -2,22 +2,24 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Dispatch;
-using MgrPlatform.Modules.Distribution;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Routes;
-using MgrPlatform.Modules.Runtimes.Sharing;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
-using MgrPlatform.Modules.Supervision;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Control.Dispatch;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Data.Tables;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Distribution;
+using MgrPlatform.Modules.Features.Routes;
+using MgrPlatform.Modules.Features.Supervision;
+using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Runtimes.Sharing;
+using MgrPlatform.Modules.Runs.Sandbox;
 
-namespace MgrPlatform.Modules.Administration;
+namespace MgrPlatform.Modules.Features.Administration;
 
 /// <summary>The commands that list, describe and reload modules.</summary>
 internal sealed class ModuleCommands(

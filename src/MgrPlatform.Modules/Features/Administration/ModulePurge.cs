@@ -1,17 +1,17 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Dispatch;
-using MgrPlatform.Modules.Distribution;
-using MgrPlatform.Modules.Jobs;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Routes;
-using MgrPlatform.Modules.Secrets;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Dispatch;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Distribution;
+using MgrPlatform.Modules.Features.Jobs;
+using MgrPlatform.Modules.Features.Routes;
+using MgrPlatform.Modules.Runs.Secrets;
 
-namespace MgrPlatform.Modules.Administration;
+namespace MgrPlatform.Modules.Features.Administration;
 
 /// <summary><c>module purge</c>. It is stored like the import of an empty store, so the next manager finishes it.</summary>
 internal sealed class ModulePurge(

@@ -2,18 +2,18 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Distribution;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Routes;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Storage;
-using MgrPlatform.Modules.Supervision;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Distribution;
+using MgrPlatform.Modules.Features.Routes;
+using MgrPlatform.Modules.Features.Supervision;
+using MgrPlatform.Modules.Runs.Sandbox;
 
-namespace MgrPlatform.Modules.Administration;
+namespace MgrPlatform.Modules.Features.Administration;
 
 /// <summary><c>module info</c> for a person. Programs read the JSON form.</summary>
 internal sealed class ModuleSummary(

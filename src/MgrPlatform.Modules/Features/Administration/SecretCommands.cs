@@ -1,15 +1,15 @@
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Secrets;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Tables;
+using MgrPlatform.Modules.Runs.Secrets;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Administration;
+namespace MgrPlatform.Modules.Features.Administration;
 
 /// <summary>The commands <c>module secret set</c>, <c>rm</c> and <c>ls</c>.</summary>
 internal sealed class SecretCommands(

@@ -1,15 +1,15 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Secrets;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Data.Tables;
+using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Secrets;
 
-namespace MgrPlatform.Modules.Administration;
+namespace MgrPlatform.Modules.Features.Administration;
 
 /// <summary><c>module options</c>.</summary>
 internal sealed class StoredSettings(HostEnvironment env, ModuleDirectory modules, ModuleSecrets secrets, EarlyInspection inspection)

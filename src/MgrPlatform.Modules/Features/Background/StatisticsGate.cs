@@ -1,8 +1,8 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Background;
+namespace MgrPlatform.Modules.Features.Background;
 
 /// <summary>Holds runs back while a new active manager collects statistics. The manager bounds that time. For one thread.</summary>
 internal sealed class StatisticsGate(IModuleBackend backend)

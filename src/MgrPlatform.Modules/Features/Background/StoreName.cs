@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 
-namespace MgrPlatform.Modules.Background;
+namespace MgrPlatform.Modules.Features.Background;
 
 /// <summary>What work waits for while its record cannot be read or written.</summary>
 internal static class StoreName

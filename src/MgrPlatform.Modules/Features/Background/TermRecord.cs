@@ -1,8 +1,8 @@
 using System.Globalization;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Background;
+namespace MgrPlatform.Modules.Features.Background;
 
 /// <summary>What the users of <see cref="TermRecord{T}"/> have in common.</summary>
 internal static class TermRecord

@@ -1,8 +1,8 @@
 using System.Threading.Channels;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Background;
+namespace MgrPlatform.Modules.Features.Background;
 
 /// <summary>The loop that owns a feature's state machines. It ticks after each input and on a timer. Thread-safe.</summary>
 internal sealed class WorkLoop : IAsyncDisposable

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Background;
+namespace MgrPlatform.Modules.Features.Background;
 
 /// <summary>The name of a schedule or a job, which becomes part of a key in the monitors' store.</summary>
 internal static partial class WorkName

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Background;
+namespace MgrPlatform.Modules.Features.Background;
 
 public sealed record WorkOptions
 {

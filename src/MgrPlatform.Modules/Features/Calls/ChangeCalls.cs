@@ -1,23 +1,25 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Dispatch;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Secrets;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Dispatch;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Secrets;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
-using static MgrPlatform.Modules.Basics.CallParameters;
+using static MgrPlatform.Modules.Data.Basics.CallParameters;
 
-namespace MgrPlatform.Modules.Calls;
+namespace MgrPlatform.Modules.Features.Calls;
 
 /// <summary>The calls by which a run can change something outside its own module: commands and remote calls.</summary>
 internal sealed class ChangeCalls(

@@ -2,14 +2,16 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Sandbox;
 using MgrPlatform.PluginSdk;
-using static MgrPlatform.Modules.Basics.CallParameters;
+using static MgrPlatform.Modules.Data.Basics.CallParameters;
 
-namespace MgrPlatform.Modules.Calls;
+namespace MgrPlatform.Modules.Features.Calls;
 
 /// <summary>Checks a module's request for a listening socket, and takes the socket from its <see cref="KeptPorts"/>.</summary>
 internal sealed class ListenCalls(ModuleDirectory modules) : IHostFeature

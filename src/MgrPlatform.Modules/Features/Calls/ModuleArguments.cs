@@ -1,14 +1,15 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Dispatch;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Dispatch;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Features.Actions;
 
-namespace MgrPlatform.Modules.Calls;
+namespace MgrPlatform.Modules.Features.Calls;
 
 /// <summary>Applies the signature of its target to a command that a module sends.</summary>
 internal sealed class ModuleArguments(IModuleBackend backend, ModuleDirectory modules, ModuleCommandTable commands)

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
 
-namespace MgrPlatform.Modules.Calls;
+namespace MgrPlatform.Modules.Features.Calls;
 
 /// <summary>
 /// Limits how many commands of one run the monitors have at a time. The manager's beacons use the same connection, and behind the

@@ -1,17 +1,19 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Confined;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Confined;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
-using static MgrPlatform.Modules.Basics.CallParameters;
+using static MgrPlatform.Modules.Data.Basics.CallParameters;
 
-namespace MgrPlatform.Modules.Calls;
+namespace MgrPlatform.Modules.Features.Calls;
 
 /// <summary>Clients of the cluster that a module has itself.</summary>
 internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, ModuleModes modes, ReaderKeys readerKeys, RunFolder runFolder)

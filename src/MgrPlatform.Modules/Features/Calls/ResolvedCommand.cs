@@ -1,9 +1,9 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
 
-namespace MgrPlatform.Modules.Calls;
+namespace MgrPlatform.Modules.Features.Calls;
 
 /// <summary>A command that a module sends, after its arguments were bound and validated.</summary>
 /// <param name="Parameters">Those of the runner's call.</param>

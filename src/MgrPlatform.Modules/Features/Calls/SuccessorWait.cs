@@ -1,8 +1,9 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Calls;
+namespace MgrPlatform.Modules.Features.Calls;
 
 /// <summary>
 /// Breaks a circular wait in a reload. A server waits for its requests before it exits, a request waits for a command, and that command

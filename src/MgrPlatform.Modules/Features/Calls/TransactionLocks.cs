@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Runs.Logs;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Calls;
+namespace MgrPlatform.Modules.Features.Calls;
 
 /// <summary>Lets each module have one open transaction at a time, in the order of the requests. Thread-safe.</summary>
 internal sealed class TransactionLocks(TimeProvider time)

@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Cancels the preparation of a command when its client disconnects.</summary>
 internal sealed class ClientWatch : IAsyncDisposable

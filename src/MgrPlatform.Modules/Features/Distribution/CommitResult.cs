@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>What <see cref="PackageCommitter"/> has done with a change.</summary>
 /// <param name="Data">The decision about the stored data. If it is a refusal, nothing was committed.</param>

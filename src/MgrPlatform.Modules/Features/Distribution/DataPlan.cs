@@ -1,9 +1,8 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Lifecycle.Data;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>What happens to a module's stored data when it gets this code. Commands, dry runs and the watch all use it.</summary>
 internal sealed record DataPlan(Plugin Code, StoredData Data)

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>What a change of a package may do with the module's stored data.</summary>
 /// <param name="IsForced">Code may start on data of a later version.</param>

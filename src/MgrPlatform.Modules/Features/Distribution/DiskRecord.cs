@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>What a manager has found out about its own disk. The record's name is the manager's ID, and most managers have none.</summary>
 /// <param name="Problem">Why it cannot write to its state directory; null if it can.</param>

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Limits how many commands do one thing at a time. The others wait for a bounded time.</summary>
 /// <param name="busy">The error for a command that has waited in vain.</param>

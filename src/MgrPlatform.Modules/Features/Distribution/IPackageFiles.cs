@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>What <see cref="PackageMirror"/> needs of the <see cref="PackageCache"/>. The life cycle's simulation replaces it.</summary>
 internal interface IPackageFiles

@@ -1,11 +1,13 @@
-namespace MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Runs.Packages;
+
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>A package to install in the cluster: <paramref name="Input"/>, or what is at <paramref name="Url"/>.</summary>
 /// <param name="Module">The module that the package must contain; null for any.</param>
 internal sealed record InstallRequest(
     string? Module, ReadOnlyMemory<byte> Input, Uri? Url, string? Sha256, bool IsUpgrade, bool Enables)
 {
-    /// <summary>See <see cref="Packages.Installation.Requests"/>. Null if the client never resends the command.</summary>
+    /// <summary>See <see cref="Installation.Requests"/>. Null if the client never resends the command.</summary>
     public string? CommandId { get; init; }
 
     /// <summary>The version that it must have; null for any.</summary>

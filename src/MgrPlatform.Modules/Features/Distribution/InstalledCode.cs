@@ -1,9 +1,10 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Examines the code that a module has before a command replaces or removes it.</summary>
 internal sealed class InstalledCode(HostEnvironment env, ModuleDirectory modules, PackageStore store, PackageCache cache)

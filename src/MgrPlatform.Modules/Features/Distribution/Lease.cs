@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Something that is held until it is disposed.</summary>
 internal sealed class Lease(Action release) : IDisposable

@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>
 /// A manager's local packages: <c>packages/SHA256/</c> in its state folder holds the package and its plugin folder. Nothing is synced to

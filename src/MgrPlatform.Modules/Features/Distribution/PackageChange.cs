@@ -1,7 +1,7 @@
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>A module's next code, with the options and data that change in the same step.</summary>
 /// <param name="Code">What runs once <paramref name="Wanted"/> is committed.</param>

@@ -2,17 +2,17 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Tables;
+using MgrPlatform.Modules.Runs.Packages;
+using MgrPlatform.Modules.Runs.Sandbox;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary><c>module install|upgrade|rollback|remove|search|index|trust|export|import</c>. Changes are written to the audit log.</summary>
 internal sealed class PackageCommands(

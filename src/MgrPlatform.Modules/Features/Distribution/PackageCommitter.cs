@@ -1,16 +1,17 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Dispatch;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Dispatch;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Packages;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Commits a change of a module's package, and loads the committed code. The caller holds the module's lock.</summary>
 /// <remarks>Newer code can migrate or write at any time, so it is stopped before a change to older code is decided.</remarks>

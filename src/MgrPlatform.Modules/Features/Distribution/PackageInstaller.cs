@@ -1,16 +1,16 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Jobs;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Runtimes.Python;
-using MgrPlatform.Modules.Secrets;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Jobs;
+using MgrPlatform.Modules.Runs.Packages;
+using MgrPlatform.Modules.Runs.Runtimes.Python;
+using MgrPlatform.Modules.Runs.Secrets;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>
 /// Installs, upgrades and removes. A package is verified and loaded once before it is published; its chunks are written next,

@@ -1,8 +1,8 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Where a manager reads a package or an index: an absolute path of its host, or a URL of HTTP or HTTPS.</summary>
 internal static class PackageLocation

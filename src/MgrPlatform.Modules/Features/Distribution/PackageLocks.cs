@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Serializes the changes of each module, and the changes of trust. No lock is held while a package is downloaded.</summary>
 internal sealed class PackageLocks

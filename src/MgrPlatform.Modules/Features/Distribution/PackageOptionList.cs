@@ -1,12 +1,12 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Secrets;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>The arguments <c>--option</c> and <c>--reset-option</c>. A null value stands for the latter.</summary>
 internal static class PackageOptionList

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 public sealed record PackageOptions
 {

@@ -1,7 +1,8 @@
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>What a package command has changed.</summary>
 /// <param name="Summary">One line, which scripts match.</param>
@@ -9,7 +10,7 @@ internal sealed record PackageOutcome(string Summary, AccessDifference? Differen
 {
     private const int MaxAuditLineLength = 4000;
 
-    /// <inheritdoc cref="Lifecycle.LoadResult.Errors"/>
+    /// <inheritdoc cref="LoadResult.Errors"/>
     public IReadOnlyList<string> Errors { get; init; } = [];
 
     public IReadOnlyList<string> Warnings { get; init; } = [];

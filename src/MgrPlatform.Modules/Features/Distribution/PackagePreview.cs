@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>What <c>--dry-run</c> prints.</summary>
 /// <param name="Effect">What the real command would do.</param>

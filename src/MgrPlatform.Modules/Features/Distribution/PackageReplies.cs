@@ -1,14 +1,15 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Jobs;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Routes;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Jobs;
+using MgrPlatform.Modules.Features.Routes;
+using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Turns the result of a commit, and the module's state afterwards, into the reply of a package command.</summary>
 internal sealed class PackageReplies(

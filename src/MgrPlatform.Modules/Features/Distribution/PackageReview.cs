@@ -1,7 +1,7 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>The result of checking a package against the cluster, before any of its code runs.</summary>
 /// <param name="GrantReason">What the operator must confirm with <c>--grant</c>, to follow the package's name; null for nothing.</param>

@@ -1,11 +1,11 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Packages;
+using MgrPlatform.Modules.Runs.Sandbox;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Checks a package's manifest against the cluster's policy, its requirements, and the version that it would replace.</summary>
 internal sealed class PackageReviewer(

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Packages;
+using MgrPlatform.Modules.Runs.Sandbox;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary><c>module rollback</c>. It undoes only the version that its sender has named, or that was installed when it arrived.</summary>
 internal sealed class PackageRollback(

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Packages in the monitors' key-value store. The chunks are outside <c>mgr/</c>: no manager caches them.</summary>
 internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)

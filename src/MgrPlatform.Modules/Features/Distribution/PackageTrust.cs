@@ -1,7 +1,7 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Decides whether the cluster accepts a package with its signature, or without one.</summary>
 internal sealed class PackageTrust(PackageOptions options, PackageCache cache)

@@ -1,11 +1,11 @@
 using System.Runtime.InteropServices;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Runtimes.Python;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Packages;
+using MgrPlatform.Modules.Runs.Runtimes.Python;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Whether a package fits this host's CPU, Python and .NET. <c>module install</c> and <c>module check</c> both ask it.</summary>
 public static class PlatformCheck

@@ -1,11 +1,11 @@
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Dispatch;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Dispatch;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Logs;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>Logs a warning when a required module is disabled. The monitors reply to that command, so the reply cannot have it.</summary>
 internal sealed class RequiredModules(HostEnvironment env, ModuleDirectory modules, ModuleRegistry plugins) : IHostFeature

@@ -1,10 +1,11 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Modules.Distribution;
+namespace MgrPlatform.Modules.Features.Distribution;
 
 /// <summary>
 /// Finds managers that could not run the current modules after a failover. Each manager stores its versions in a key, because beacons have

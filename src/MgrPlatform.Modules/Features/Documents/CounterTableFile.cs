@@ -2,10 +2,10 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Runs.Runtimes;
 
-namespace MgrPlatform.Modules.Documents;
+namespace MgrPlatform.Modules.Features.Documents;
 
 /// <summary>
 /// The newest values of all counters in one file in memory (plugin-sdk/protocol, 4.6), in binary: as JSON those of a thousand OSDs are 20

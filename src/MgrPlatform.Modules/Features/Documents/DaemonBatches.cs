@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
-namespace MgrPlatform.Modules.Documents;
+namespace MgrPlatform.Modules.Features.Documents;
 
 /// <summary>Results of a per-daemon call for all daemons of a type, by daemon ID (plugin-sdk/protocol, "Reads for all daemons").</summary>
 internal static class DaemonBatches

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Documents;
+namespace MgrPlatform.Modules.Features.Documents;
 
 /// <summary>
 /// What changed between two versions of a document, as a runner can apply it to the one it holds (plugin-sdk/protocol, 4): most versions of

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
-namespace MgrPlatform.Modules.Documents;
+namespace MgrPlatform.Modules.Features.Documents;
 
 /// <summary>
 /// Keeps the last served version of each large document, so that a reader that has it receives only the changes. One earlier version is

@@ -1,11 +1,11 @@
 using System.Globalization;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Runtimes.Confined;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Runtimes.Confined;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Documents;
+namespace MgrPlatform.Modules.Features.Documents;
 
 /// <summary>Reads a document name such as <c>daemon_options mon:mon_osd_down_out_interval osd:osd_max_scrubs osd.3</c>.</summary>
 internal static class OptionQueryParser

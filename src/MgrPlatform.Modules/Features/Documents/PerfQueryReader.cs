@@ -2,11 +2,11 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Documents;
+namespace MgrPlatform.Modules.Features.Documents;
 
 /// <summary>Reads a query in the form that ceph-mgr takes. Strictly: daemons trust their manager, and assert on some mistakes.</summary>
 internal static partial class PerfQueryReader

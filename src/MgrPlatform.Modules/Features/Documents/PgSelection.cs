@@ -1,9 +1,9 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Documents;
+namespace MgrPlatform.Modules.Features.Documents;
 
 /// <summary>A document name such as <c>pg_stats pgid state</c>, which selects fields of the PGs' statistics.</summary>
 public static class PgSelection

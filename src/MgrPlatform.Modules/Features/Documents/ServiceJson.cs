@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
-namespace MgrPlatform.Modules.Documents;
+namespace MgrPlatform.Modules.Features.Documents;
 
 /// <summary>The records that the host writes for modules, without reflection: NativeAOT has none.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]

@@ -1,13 +1,14 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>The runner's calls <c>start_job</c> and <c>list_jobs</c>. A module reaches only its own jobs.</summary>
 internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTriggers triggers, ModuleModes modes) : IHostFeature

@@ -1,11 +1,11 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Tables;
+using MgrPlatform.Modules.Features.Actions;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>The commands <c>module job ls</c>, <c>show</c>, <c>pause</c>, <c>resume</c> and <c>cancel</c>.</summary>
 internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, ActionLog actions, ModuleModes modes) : IHostFeature

@@ -1,9 +1,9 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Background;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Features.Background;
+using MgrPlatform.Modules.Runs.Declarations;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>A kind of job that a module can start.</summary>
 internal sealed record JobDeclaration(string Name, string Description) : IDeclaredItem

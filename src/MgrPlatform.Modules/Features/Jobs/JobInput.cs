@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 internal abstract record JobInput
 {

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <param name="Now">The time by which steps are due.</param>
 /// <param name="Clock">A monotonic time, for retries.</param>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>A module's mode at one moment.</summary>
 /// <param name="HeldBack">How many of its changes observe mode has held back so far.</param>

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Background;
+using MgrPlatform.Modules.Features.Background;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>What the cluster stores about one job.</summary>
 /// <param name="Number">Counts the module's starts, and so distinguishes a job from an earlier one with the same ID.</param>

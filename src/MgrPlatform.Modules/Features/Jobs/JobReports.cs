@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Metrics;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Tables;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Metrics;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>Shows jobs in the cluster's health, in <c>ceph -s</c> and in their modules' metrics. It runs on the host's loop.</summary>
 internal sealed class JobReports(

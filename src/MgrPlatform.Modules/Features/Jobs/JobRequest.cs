@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>A change to a job that a module or an operator waits for.</summary>
 internal abstract record JobRequest

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Tables;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>A job as operators and its module see it.</summary>
 /// <param name="WaitingFor">What keeps its next step from starting, or null.</param>

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>The result of one call of a job's step or clean-up.</summary>
 /// <param name="Result">One of the constants of this type.</param>

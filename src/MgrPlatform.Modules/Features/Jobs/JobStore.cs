@@ -1,7 +1,7 @@
-using MgrPlatform.Modules.Background;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Background;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>The keys of one module's jobs in the monitors' store. It supports one operation at a time, beginning with a load.</summary>
 internal sealed class JobStore(IClusterStore store, string module)

@@ -1,7 +1,7 @@
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Declarations;
 
-namespace MgrPlatform.Modules.Jobs;
+namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>The jobs that still need a module's code, for the commands that replace the code or delete the jobs.</summary>
 internal static class UnfinishedJobs

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Declarations;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Declarations;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
-namespace MgrPlatform.Modules.Metrics;
+namespace MgrPlatform.Modules.Features.Metrics;
 
 /// <summary>A metric as its module declares it.</summary>
 /// <param name="Type"><c>counter</c>, <c>gauge</c> or <c>histogram</c>.</param>

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
-namespace MgrPlatform.Modules.Metrics;
+namespace MgrPlatform.Modules.Features.Metrics;
 
 /// <summary>The value of a metric for one combination of labels.</summary>
 /// <param name="Value">For a histogram, the sum.</param>

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Metrics;
+namespace MgrPlatform.Modules.Features.Metrics;
 
 /// <summary>The metric series of one run. An invalid update is dropped and affects nothing else. Safe from any thread.</summary>
 /// <param name="limit">The manifest's <c>limits.metric_series</c>.</param>

@@ -4,7 +4,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Contract;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Placement;
+namespace MgrPlatform.Modules.Features.Placement;
 
 /// <summary>Reads hypothetical map changes. It is strict, because an ignored mistake would look like "nothing moves".</summary>
 internal static class ChangeReader

@@ -2,14 +2,15 @@ using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Contract;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
-using static MgrPlatform.Modules.Basics.CallParameters;
+using static MgrPlatform.Modules.Data.Basics.CallParameters;
 
-namespace MgrPlatform.Modules.Placement;
+namespace MgrPlatform.Modules.Features.Placement;
 
 /// <summary>OSD map calculations. They run in the host, where they are fast and shared by modules of every language.</summary>
 internal sealed class PlacementCalls(HostEnvironment env) : IHostFeature, IDisposable

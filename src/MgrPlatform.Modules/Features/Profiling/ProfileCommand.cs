@@ -1,16 +1,17 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Distribution;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Runtimes.Sampling;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Tables;
+using MgrPlatform.Modules.Features.Distribution;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Runtimes.Sampling;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Profiling;
+namespace MgrPlatform.Modules.Features.Profiling;
 
 /// <summary><c>module profile</c>. A profile is not a call in progress, so it never delays a reload or a failover.</summary>
 internal sealed class ProfileCommand(HostEnvironment env, ModuleDirectory modules, ContainerMemory container) : IHostFeature

@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Runtimes.Sampling;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Data.Tables;
+using MgrPlatform.Modules.Runs.Runtimes.Sampling;
 using static System.FormattableString;
 
-namespace MgrPlatform.Modules.Profiling;
+namespace MgrPlatform.Modules.Features.Profiling;
 
 /// <summary>The output formats of <c>module profile</c>.</summary>
 internal static class ProfileOutput

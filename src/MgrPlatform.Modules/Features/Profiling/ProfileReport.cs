@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Runtimes.Sampling;
+using MgrPlatform.Modules.Runs.Runtimes.Sampling;
 
-namespace MgrPlatform.Modules.Profiling;
+namespace MgrPlatform.Modules.Features.Profiling;
 
 /// <summary>A runner's samples, with what the host has measured meanwhile.</summary>
 internal sealed record ProfileReport(string Module, ProfileKind Kind, Profile Profile)

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
-namespace MgrPlatform.Modules.Reports;
+namespace MgrPlatform.Modules.Features.Reports;
 
 /// <summary>Limits the health details of one module, because the monitors and every reader of <c>health</c> pay for them.</summary>
 internal static class HealthBudget

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace MgrPlatform.Modules.Reports;
+namespace MgrPlatform.Modules.Features.Reports;
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,

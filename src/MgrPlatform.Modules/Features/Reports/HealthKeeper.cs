@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Declarations;
 
-namespace MgrPlatform.Modules.Reports;
+namespace MgrPlatform.Modules.Features.Reports;
 
 /// <summary>
 /// The health checks of modules. They outlive the run and the manager that set them, because the end of a run does not end their cause.

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Reports;
+namespace MgrPlatform.Modules.Features.Reports;
 
 /// <summary>The health checks of one module, stored for the next manager. The record is named after the module.</summary>
 internal sealed record HealthRecord(int Format, ImmutableArray<RaisedCheck> Checks)

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Reports;
+namespace MgrPlatform.Modules.Features.Reports;
 
 /// <summary>Keeps one module's <see cref="HealthRecord"/> current. Each write is a commit of the monitors, so they are paced.</summary>
 /// <remarks>It compares with the stored text, and so also repairs a late write of a replaced manager. Not thread-safe.</remarks>

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
-namespace MgrPlatform.Modules.Reports;
+namespace MgrPlatform.Modules.Features.Reports;
 
 /// <summary>One of a module's health checks, as the host keeps and stores it.</summary>
 /// <param name="Schedules">The schedules that were running when it was set. Only they may be able to set it again.</param>

@@ -1,15 +1,16 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.PluginSdk;
-using static MgrPlatform.Modules.Basics.CallParameters;
+using static MgrPlatform.Modules.Data.Basics.CallParameters;
 
-namespace MgrPlatform.Modules.Reports;
+namespace MgrPlatform.Modules.Features.Reports;
 
 /// <summary>The calls by which a run reports to operators: health checks, progress and the cluster log.</summary>
 internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, RunReports reports, HealthKeeper health) : IHostFeature

@@ -1,8 +1,8 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Reports;
+namespace MgrPlatform.Modules.Features.Reports;
 
 /// <summary>
 /// Tracks which run owns each performance query. Only that run reads it, and it is removed when the run exits. Thread-safe.

@@ -1,9 +1,9 @@
 using System.Text;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Reports;
+namespace MgrPlatform.Modules.Features.Reports;
 
 /// <summary>
 /// What modules report to the cluster: progress and service URIs. A run's reports are withdrawn when it ends,

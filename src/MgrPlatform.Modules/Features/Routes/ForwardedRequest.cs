@@ -3,11 +3,11 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using static MgrPlatform.Modules.Basics.CallParameters;
+using MgrPlatform.Modules.Data.Basics;
+using static MgrPlatform.Modules.Data.Basics.CallParameters;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Routes;
+namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>An HTTP request that a module such as <c>rest</c> forwards to another module: the parameters of <c>call_route</c>.</summary>
 internal sealed class ForwardedRequest

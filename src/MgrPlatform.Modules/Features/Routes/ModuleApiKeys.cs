@@ -1,8 +1,8 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Routes;
+namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>
 /// The API keys for one module's routes. They are in the store of <c>rest</c>, but the host revokes them, because <c>rest</c> may not run.

@@ -1,10 +1,10 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Logs;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Routes;
+namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>
 /// Writes the requests that may change something to the audit log. Above a rate that the monitors can bear, a client's requests to one

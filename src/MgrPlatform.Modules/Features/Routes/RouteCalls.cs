@@ -1,18 +1,20 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Secrets;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Secrets;
 using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Routes;
+namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>Handles <c>call_route</c>. A request takes the path of a command, so a reload neither refuses nor drops it.</summary>
 internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, ActionTriggers triggers, ActionGate gate) : IHostFeature

@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Declarations;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
+using MgrPlatform.Modules.Runs.Declarations;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
-namespace MgrPlatform.Modules.Routes;
+namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>An HTTP route as its module declares it.</summary>
 /// <param name="Path">Literal segments and parameters, such as <c>/osds/{id}</c>.</param>

@@ -1,8 +1,8 @@
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Reports;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Reports;
 
-namespace MgrPlatform.Modules.Routes;
+namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>Finds where this host serves a module's routes, or why it does not.</summary>
 internal sealed class RouteLocator(HostEnvironment env, ModuleDirectory modules, RunReports reports)

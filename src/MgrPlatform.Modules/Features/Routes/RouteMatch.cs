@@ -1,8 +1,8 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Routes;
+namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>The route that handles a request, and the decoded segments of the request's path.</summary>
 internal sealed record RouteMatch(RouteDeclaration Route, string[] Segments)

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text.Json;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Routes;
+namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>Gives the errors of all modules' routes one form: problem details (RFC 9457), with the message also in <c>error</c>.</summary>
 internal static class RouteProblems

@@ -4,13 +4,13 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Findings;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Tables;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Findings;
+using MgrPlatform.Modules.Data.Tables;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
-namespace MgrPlatform.Modules.Routes;
+namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>A route's response, checked so that it cannot break the HTTP message that carries it.</summary>
 /// <param name="Headers">With lowercase names, and always with <c>content-type</c>.</param>

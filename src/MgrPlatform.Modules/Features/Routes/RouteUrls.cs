@@ -1,7 +1,7 @@
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Runs.Declarations;
 
-namespace MgrPlatform.Modules.Routes;
+namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>The URLs at which the module <c>rest</c> serves the routes of other modules.</summary>
 public static class RouteUrls

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Routes;
+namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>Lets a route put a name with any letters into a URL in its response.</summary>
 internal static class UrlHeaders

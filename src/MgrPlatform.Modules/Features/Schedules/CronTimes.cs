@@ -2,7 +2,7 @@ using System.Security;
 using System.Text.RegularExpressions;
 using Cronos;
 
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>The times of a cron expression (plugin-sdk/protocol/cron-cases.json).</summary>
 internal sealed partial class CronTimes

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>A cron expression in a time zone.</summary>
 internal sealed class CronTiming : ScheduleTiming

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>The syntax of a schedule's interval, for the tools of module authors.</summary>
 public static class DurationText

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>A fixed rate, counted from the previous due time, so that late runs do not add up to a drift.</summary>
 internal sealed partial class IntervalTiming(TimeSpan interval) : ScheduleTiming

@@ -1,11 +1,12 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Background;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Reports;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Background;
+using MgrPlatform.Modules.Features.Reports;
 
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>One <c>schedule</c> request.</summary>
 internal sealed class ScheduleCall(

@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using MgrPlatform.Modules.Background;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Storage;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Background;
+using MgrPlatform.Modules.Runs.Declarations;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>A schedule as its module declares it. It has either a fixed timing, or an option that holds its interval.</summary>
 internal sealed record ScheduleDeclaration(

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>What a <see cref="ScheduleMachine"/> needs done. Each effect leads to one input, and only then is there another.</summary>
 internal abstract record ScheduleEffect

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>What happens to a <see cref="ScheduleMachine"/>.</summary>
 internal abstract record ScheduleInput

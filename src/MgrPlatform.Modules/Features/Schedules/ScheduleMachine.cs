@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>
 /// One schedule on one manager, as a pure machine. A run is claimed in the cluster before it starts, so no manager starts it again. After

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>What the cluster stores about the runs of one schedule.</summary>
 /// <param name="Rule">The <see cref="ScheduleTiming.Rule"/> that the cursor belongs to.</param>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>A schedule's current settings from the module and the operator.</summary>
 /// <param name="Timing">Null when the timer is disabled.</param>

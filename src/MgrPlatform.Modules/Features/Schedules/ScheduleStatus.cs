@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>A schedule at a moment: its settings, and what <c>module schedule ls</c> and the health check show.</summary>
 /// <param name="Problem">Why the interval's option cannot be used; empty when it can.</param>

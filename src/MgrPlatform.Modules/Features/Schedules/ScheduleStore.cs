@@ -1,8 +1,8 @@
 using System.Globalization;
-using MgrPlatform.Modules.Background;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Features.Background;
 
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>One schedule's keys in the monitors' store.</summary>
 internal sealed class ScheduleStore(IClusterStore backend, string module, string schedule)

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>When a schedule is due. A cursor is the time up to which its occurrences have been handled.</summary>
 internal abstract class ScheduleTiming

@@ -1,14 +1,15 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Actions;
-using MgrPlatform.Modules.Background;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Reports;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Background;
+using MgrPlatform.Modules.Features.Reports;
+using MgrPlatform.Modules.Runs.Declarations;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>Drives the schedules of all modules. One loop owns their machines; the methods are safe from any thread.</summary>
 internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncDisposable

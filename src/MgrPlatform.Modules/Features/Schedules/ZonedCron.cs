@@ -1,6 +1,6 @@
 using Cronos;
 
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>
 /// A five-field cron expression in a time zone. Cronos only matches wall clock times here. Its own

@@ -1,7 +1,9 @@
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Settings;
 
-namespace MgrPlatform.Modules.Supervision;
+namespace MgrPlatform.Modules.Features.Supervision;
 
 /// <summary>
 /// Reports the commands that hang in modules without a deadline, such as Ceph's. Such a command may take hours by design, so its age alone

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Supervision;
+namespace MgrPlatform.Modules.Features.Supervision;
 
 /// <param name="OwnBytes">The resident memory of the host's own process.</param>
 /// <param name="Processes">The resident memory of everything that can be restarted, by any key that identifies it.</param>

@@ -1,12 +1,14 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Runtimes.Sharing;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes.Sharing;
 
-namespace MgrPlatform.Modules.Supervision;
+namespace MgrPlatform.Modules.Features.Supervision;
 
 /// <summary>
 /// Names in the cluster's health every module that fails, was restarted, could not be reloaded, or is over a limit, with the reason.

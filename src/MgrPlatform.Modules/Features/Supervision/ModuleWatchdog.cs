@@ -1,16 +1,18 @@
 using System.Collections.Immutable;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Reports;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Runtimes.Sampling;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Features.Reports;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes.Sampling;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Supervision;
+namespace MgrPlatform.Modules.Features.Supervision;
 
 /// <summary>Enforces the resource limits of modules. Called by the host's loop.</summary>
 internal sealed class ModuleWatchdog(

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Sandbox.Kernel;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Sandbox;
+using MgrPlatform.Modules.Runs.Sandbox.Kernel;
 
-namespace MgrPlatform.Modules.Supervision;
+namespace MgrPlatform.Modules.Features.Supervision;
 
 /// <summary>What <c>module info</c> reports about the sandbox of the loaded run, or else of the next one.</summary>
 internal sealed class SandboxStatus

@@ -1,11 +1,13 @@
 using System.Runtime.CompilerServices;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Secrets;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Sandbox;
+using MgrPlatform.Modules.Runs.Secrets;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Supervision;
+namespace MgrPlatform.Modules.Features.Supervision;
 
 /// <summary>Reloads a module when its sandbox no longer matches its options or files. Thread-safe.</summary>
 internal sealed class SandboxWatch(HostEnvironment env, ModuleDirectory modules, ModuleSecrets secrets, DocumentLinks links) : IHostFeature

@@ -1,12 +1,11 @@
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Runtimes.Sharing;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes.Sharing;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Supervision;
+namespace MgrPlatform.Modules.Features.Supervision;
 
 /// <summary>Keeps the host and its modules together under the memory limit of their cgroup. Called by the watchdog.</summary>
 internal sealed partial class TotalMemoryWatch(HostEnvironment env, ContainerMemory container, SharedGroup shared)

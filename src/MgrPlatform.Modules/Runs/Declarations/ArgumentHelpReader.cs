@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
+using MgrPlatform.Modules.Data.Basics;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
-namespace MgrPlatform.Modules.Declarations;
+namespace MgrPlatform.Modules.Runs.Declarations;
 
 /// <summary>
 /// Reads the descriptions and examples of a command's arguments. A wrong name or example is treated like a misspelling: it fails

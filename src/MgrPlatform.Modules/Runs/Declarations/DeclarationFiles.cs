@@ -1,9 +1,9 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Declarations;
+namespace MgrPlatform.Modules.Runs.Declarations;
 
 /// <summary>
 /// Keeps each module's declarations in <c>declarations/MODULE.json</c> in the state directory. The files are a cache, so they are not

@@ -2,12 +2,13 @@ using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Options;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Options;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
-namespace MgrPlatform.Modules.Declarations;
+namespace MgrPlatform.Modules.Runs.Declarations;
 
 /// <summary>Reads a module's declarations, which come from outside: each member's kind and size is checked.</summary>
 internal static class DeclarationReader
@@ -19,9 +20,9 @@ internal static class DeclarationReader
 
     private static readonly string[] KnownNotifyTypes =
     [
-        Backend.NotifyTypes.MonMap, Backend.NotifyTypes.MonStatus, Backend.NotifyTypes.OsdMap, Backend.NotifyTypes.FsMap,
-        Backend.NotifyTypes.ServiceMap, Backend.NotifyTypes.PgSummary, Backend.NotifyTypes.Health, Backend.NotifyTypes.ClusterLog,
-        Backend.NotifyTypes.Command, Backend.NotifyTypes.PerfSchemaUpdate,
+        NotifyTypes.MonMap, NotifyTypes.MonStatus, NotifyTypes.OsdMap, NotifyTypes.FsMap,
+        NotifyTypes.ServiceMap, NotifyTypes.PgSummary, NotifyTypes.Health, NotifyTypes.ClusterLog,
+        NotifyTypes.Command, NotifyTypes.PerfSchemaUpdate,
     ];
 
     internal static ModuleDeclarations Read(JsonElement json, IEnumerable<DeclarationSection> sections)

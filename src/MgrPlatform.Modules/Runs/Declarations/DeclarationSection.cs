@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Data.Options;
 
-namespace MgrPlatform.Modules.Declarations;
+namespace MgrPlatform.Modules.Runs.Declarations;
 
 /// <summary>A list in a module's declarations that a feature reads, such as <c>schedules</c>.</summary>
 /// <param name="Read">Throws <see cref="FormatException"/> if the list is invalid, which fails the module's load.</param>

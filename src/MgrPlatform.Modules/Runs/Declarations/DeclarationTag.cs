@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Declarations;
+namespace MgrPlatform.Modules.Runs.Declarations;
 
 /// <summary>
 /// Identifies a command's declaration, as an ETag does in HTTP. A sender that decides from a copy of the declaration sends its tag, and

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Runs.Sandbox;
 
-namespace MgrPlatform.Modules.Declarations;
+namespace MgrPlatform.Modules.Runs.Declarations;
 
 /// <summary>The options that the host gives every module, whatever its language: for its log, sandbox and limits.</summary>
 public static class HostOptions

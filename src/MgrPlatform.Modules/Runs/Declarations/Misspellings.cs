@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
-using static MgrPlatform.Modules.Basics.MemberNames;
+using MgrPlatform.Modules.Data.Basics;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
+using static MgrPlatform.Modules.Data.Basics.MemberNames;
 
-namespace MgrPlatform.Modules.Declarations;
+namespace MgrPlatform.Modules.Runs.Declarations;
 
 /// <summary>
 /// Finds misspellings among the properties that an SDK did not read. A misspelled permission or secret mark gets the stricter of its

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Options;
 
-namespace MgrPlatform.Modules.Declarations;
+namespace MgrPlatform.Modules.Runs.Declarations;
 
 /// <summary>What a module declares when it is loaded: section 3.2 of the runner protocol.</summary>
 /// <param name="Reason">Why it cannot run; empty when it can.</param>

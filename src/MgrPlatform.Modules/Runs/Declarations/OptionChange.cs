@@ -1,9 +1,9 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Runs.Sandbox;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Declarations;
+namespace MgrPlatform.Modules.Runs.Declarations;
 
 /// <summary>
 /// A validated <c>set_module_option</c>. Ceph's dashboard saves a form by writing every announced option back. For one that is not

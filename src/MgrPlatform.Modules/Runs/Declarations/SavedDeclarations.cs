@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Declarations;
+namespace MgrPlatform.Modules.Runs.Declarations;
 
 /// <summary>The commands and options of modules, for a command line that needs them before it has a module host.</summary>
 public sealed class SavedDeclarations(string directory)

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace MgrPlatform.Modules.Logs;
+namespace MgrPlatform.Modules.Runs.Logs;
 
 /// <summary>
 /// Ceph 20.2's <c>mgr_module</c> formats a module's lines itself, as <c>[cephadm INFO cephadm.serve] Deploying</c>, and passes no level.

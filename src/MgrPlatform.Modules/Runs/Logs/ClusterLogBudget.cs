@@ -1,7 +1,7 @@
 using System.Text;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Data.Backend;
 
-namespace MgrPlatform.Modules.Logs;
+namespace MgrPlatform.Modules.Runs.Logs;
 
 /// <summary>Limits the rate at which one module writes to the cluster log, over all its runs. Safe from any thread.</summary>
 internal sealed class ClusterLogBudget(string module, TimeProvider time)

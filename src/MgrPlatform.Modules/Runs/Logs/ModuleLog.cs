@@ -1,8 +1,8 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Logs;
+namespace MgrPlatform.Modules.Runs.Logs;
 
 /// <summary>
 /// A module's log over all its runs: the last lines in memory, all of them to the manager's log. A module that writes more than

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace MgrPlatform.Modules.Logs;
+namespace MgrPlatform.Modules.Runs.Logs;
 
 /// <summary>
 /// The files of modules that have <c>log_to_file</c> on, as Ceph names them; each is rotated once, so that it is bounded.

@@ -1,7 +1,7 @@
 using MgrPlatform.Commands;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Logs;
+namespace MgrPlatform.Modules.Runs.Logs;
 
 /// <summary>A line of a module's log.</summary>
 /// <param name="Source">The logger's name, or <c>stdout</c>, <c>stderr</c>, <c>host</c>.</param>

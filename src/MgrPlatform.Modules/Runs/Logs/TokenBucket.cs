@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Logs;
+namespace MgrPlatform.Modules.Runs.Logs;
 
 /// <summary>A rate limit that allows a burst after a quiet time. The caller synchronizes.</summary>
 internal sealed class TokenBucket(int burst, double perSecond, TimeProvider time)

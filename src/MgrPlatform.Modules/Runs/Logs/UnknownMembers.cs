@@ -1,10 +1,10 @@
 using System.Text.Json;
 using MgrPlatform.Contract;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 using Microsoft.Extensions.Logging;
-using static MgrPlatform.Modules.Basics.MemberNames;
+using static MgrPlatform.Modules.Data.Basics.MemberNames;
 
-namespace MgrPlatform.Modules.Logs;
+namespace MgrPlatform.Modules.Runs.Logs;
 
 /// <summary>
 /// Logs each member of a module's messages that the protocol does not define, once. A misspelling is a warning, which fails

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>How a package's capabilities and sandbox differ from those of the version that it would replace.</summary>
 /// <param name="From">That version; null when there is none, so that everything counts as added.</param>

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>SHA-256 as <c>sha256sum</c> prints it.</summary>
 public static class Checksum

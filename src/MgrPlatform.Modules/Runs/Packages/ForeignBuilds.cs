@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>Recognizes the directories in which NuGet and npm libraries ship builds for platforms that mgrp does not run on.</summary>
 public static partial class ForeignBuilds

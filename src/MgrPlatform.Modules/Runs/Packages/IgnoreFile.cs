@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>The patterns of a plugin's <c>.mgrpignore</c>, in the syntax of <c>.gitignore</c>.</summary>
 public sealed class IgnoreFile

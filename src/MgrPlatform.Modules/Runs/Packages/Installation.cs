@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>The cluster's record of an installed module. It is a single key, so changes are atomic.</summary>
 /// <param name="Previous">What a rollback goes back to.</param>

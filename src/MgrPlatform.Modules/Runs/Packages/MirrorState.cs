@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>What a manager has of the cluster's packages, by module.</summary>
 /// <param name="Folders">The plugin directories that the modules run from.</param>

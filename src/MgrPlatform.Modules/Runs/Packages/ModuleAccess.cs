@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>What one version of a module may do: its capabilities in the cluster and its sandbox on the host.</summary>
 /// <param name="Version">Empty for a module without a manifest.</param>

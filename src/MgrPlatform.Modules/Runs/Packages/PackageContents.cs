@@ -1,10 +1,10 @@
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>
 /// The first entry of a package, and what its signature is made over: every file with its size and checksum, in the archive's order.

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <param name="Path">Inside the plugin's folder, with <c>/</c>.</param>
 public sealed record PackageFile(string Path, long Size, string Sha256, bool Executable = false);

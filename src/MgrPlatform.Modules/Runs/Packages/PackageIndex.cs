@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>The packages of a folder, listed in a file in that folder.</summary>
 public sealed record PackageIndex(int Format, IReadOnlyList<IndexEntry> Modules)

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>The JSON of packages, of an index, and of what a cluster keeps about them. Each has a field <c>format</c>.</summary>
 [JsonSourceGenerationOptions(

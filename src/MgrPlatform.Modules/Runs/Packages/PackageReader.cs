@@ -1,9 +1,9 @@
 using System.Formats.Tar;
 using System.Security.Cryptography;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>
 /// Reads a package in one pass. It is a tar.gz of <c>contents.json</c>, an optional <c>contents.sig</c>, and the files that the first one

@@ -1,8 +1,8 @@
 using System.Buffers.Text;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>
 /// The small keys that a cluster has about packages, at one moment. They are stored under <c>mgr/</c>, which every manager follows, under a

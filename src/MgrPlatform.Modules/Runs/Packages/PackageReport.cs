@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>What <c>mgrp module show</c> and <c>--dry-run</c> print about a package.</summary>
 /// <param name="Difference">Null when the package was not compared with anything.</param>

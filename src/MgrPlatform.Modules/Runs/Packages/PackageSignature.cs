@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>ECDSA with SHA-256, keys and signatures as OpenSSL writes them.</summary>
 public static class PackageSignature

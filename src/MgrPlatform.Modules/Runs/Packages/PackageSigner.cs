@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>The signer of a package. A signature does not contain its key, so only a known key can identify the signer.</summary>
 /// <param name="Name">The name of the key that verifies the signature; null when no known key does.</param>

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>
 /// Orders the versions that a package may have. SemVer is the base, but <c>pack</c> also accepts <c>v1.2</c>, Debian's <c>1.0~rc1</c>,

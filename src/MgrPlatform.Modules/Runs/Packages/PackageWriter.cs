@@ -4,9 +4,9 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>Writes packages. The same files give the same bytes: no time, owner or order of this machine gets in.</summary>
 public static class PackageWriter

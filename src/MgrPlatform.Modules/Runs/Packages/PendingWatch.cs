@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>An upgrade that is undone if the new version fails soon. It is stored, so that the next active manager can finish it.</summary>
 /// <param name="Id">Distinguishes two upgrades to the same package.</param>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>What the cluster remembers of a module whose package was removed. The record's name is the module's.</summary>
 /// <param name="Requests">See <see cref="Installation.Requests"/>.</param>

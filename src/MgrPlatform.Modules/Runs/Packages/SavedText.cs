@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>Reads a text file as UTF-8, or in the encoding given by its byte order mark.</summary>
 internal static class SavedText

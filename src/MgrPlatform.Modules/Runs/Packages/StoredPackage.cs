@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>Where every manager gets a package: from the monitors' keys <c>Upload/0</c>, <c>Upload/1</c> …, or from a URL.</summary>
 /// <param name="StoreVersion">For a manager that cannot fetch it. Null if mgrp 0.9 or earlier has installed it.</param>

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>Inflates a tar and sees each header before <c>TarReader</c> does, which allocates whatever a long name announces.</summary>
 internal sealed class TarGuard(Stream packed) : GZipStream(packed, CompressionMode.Decompress)

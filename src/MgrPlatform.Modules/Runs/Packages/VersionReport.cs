@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace MgrPlatform.Modules.Packages;
+namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>What one manager has of the enabled modules, and why it lacks a package; both by module.</summary>
 internal sealed record VersionReport(int Format, Dictionary<string, string> Versions, Dictionary<string, string> Problems)

@@ -1,7 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>
 /// A child process and its descendants. They are found in /proc by parent, by session if the parent has exited, and by a marker in the

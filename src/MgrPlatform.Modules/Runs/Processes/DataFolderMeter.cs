@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>Measures a directory of a module in the background, when the module may have written to it. For one caller.</summary>
 /// <param name="total">Decides how much of the files counts, given the time of the measurement. By default, all of them do.</param>

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>The memory limit that a runtime gets when it starts. A running process cannot follow a change of it.</summary>
 /// <param name="MemoryMib">The module's <c>memory_mib</c> at the start.</param>

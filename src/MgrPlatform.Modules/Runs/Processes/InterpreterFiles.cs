@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>Where an interpreter looks for its configuration and data, as it has reported. The paths need not exist.</summary>
 /// <param name="OpenSsl">The directory with openssl.cnf and the default CAs, and often with private keys. Null if it is not known.</param>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>Counts durations in buckets that grow by about a fifth, from 1 µs to a day; safe from any thread, never allocates.</summary>
 public sealed class LatencyHistogram

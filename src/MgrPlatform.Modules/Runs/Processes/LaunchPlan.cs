@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>The command line of a runner, and what its language needs in the environment.</summary>
 /// <param name="Program">An interpreter's name or path.</param>

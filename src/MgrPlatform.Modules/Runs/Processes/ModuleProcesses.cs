@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using MgrPlatform.Commands.AdminSocket;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>Determines whether a process belongs to a module, of this manager or of another one that runs as the same user.</summary>
 public static class ModuleProcesses

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>Influences which process the kernel's OOM killer picks.</summary>
 internal static class OomScore

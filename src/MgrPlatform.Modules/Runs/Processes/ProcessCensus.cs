@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>
 /// All processes of the machine at one moment. A background process that has lost its parent can be found only in such a list. One list

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>
 /// Measures one process at a cost that follows its activity. A process that has not run cannot have allocated or started anything, and

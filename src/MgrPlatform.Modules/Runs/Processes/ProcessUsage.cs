@@ -1,6 +1,6 @@
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>What a runner uses, with all the processes that it started.</summary>
 /// <param name="CpuTime">CPU time so far.</param>

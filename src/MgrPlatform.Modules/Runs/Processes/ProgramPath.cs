@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>Finds programs as a shell does.</summary>
 public static class ProgramPath

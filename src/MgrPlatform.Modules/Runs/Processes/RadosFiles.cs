@@ -1,7 +1,7 @@
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>The files that the host writes for modules' librados clients. They are removed with the host's run folder.</summary>
 internal static class RadosFiles

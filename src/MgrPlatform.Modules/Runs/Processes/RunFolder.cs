@@ -1,7 +1,7 @@
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Processes;
+namespace MgrPlatform.Modules.Runs.Processes;
 
 /// <summary>
 /// A host's private directory for sockets and documents, in /dev/shm if that exists. A lock, which the kernel releases when the owner

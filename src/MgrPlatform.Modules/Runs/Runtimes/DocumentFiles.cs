@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Runtimes;
+namespace MgrPlatform.Modules.Runs.Runtimes;
 
 /// <summary>
 /// Hands large documents to children as files in memory: one file per version, however many modules read it. A file stays for a while after

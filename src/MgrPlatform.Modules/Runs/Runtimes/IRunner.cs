@@ -1,9 +1,9 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Sampling;
-using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Sampling;
+using MgrPlatform.Modules.Runs.Sandbox;
 
-namespace MgrPlatform.Modules.Runtimes;
+namespace MgrPlatform.Modules.Runs.Runtimes;
 
 /// <summary>
 /// One run of a module's code: a child process, or a load context inside the host. Speaks the runner protocol's section 3.

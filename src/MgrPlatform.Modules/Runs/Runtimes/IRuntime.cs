@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Runtimes;
+namespace MgrPlatform.Modules.Runs.Runtimes;
 
 /// <summary>A way to run modules: children of one language, or contexts inside the host.</summary>
 public interface IRuntime

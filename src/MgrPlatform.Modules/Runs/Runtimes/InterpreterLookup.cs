@@ -1,9 +1,9 @@
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Runtimes.JavaScript;
-using MgrPlatform.Modules.Runtimes.Python;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
+using MgrPlatform.Modules.Runs.Runtimes.JavaScript;
+using MgrPlatform.Modules.Runs.Runtimes.Python;
 
-namespace MgrPlatform.Modules.Runtimes;
+namespace MgrPlatform.Modules.Runs.Runtimes;
 
 /// <summary>Finds the interpreter while a cluster starts, because a version manager's shim takes up to half a second.</summary>
 public static class InterpreterLookup

@@ -1,18 +1,18 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Runtimes.Confined;
-using MgrPlatform.Modules.Runtimes.Debugging;
-using MgrPlatform.Modules.Runtimes.DotNet;
-using MgrPlatform.Modules.Runtimes.JavaScript;
-using MgrPlatform.Modules.Runtimes.Python;
-using MgrPlatform.Modules.Runtimes.Sharing;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
+using MgrPlatform.Modules.Runs.Runtimes.Confined;
+using MgrPlatform.Modules.Runs.Runtimes.Debugging;
+using MgrPlatform.Modules.Runs.Runtimes.DotNet;
+using MgrPlatform.Modules.Runs.Runtimes.JavaScript;
+using MgrPlatform.Modules.Runs.Runtimes.Python;
+using MgrPlatform.Modules.Runs.Runtimes.Sharing;
 
-namespace MgrPlatform.Modules.Runtimes;
+namespace MgrPlatform.Modules.Runs.Runtimes;
 
 /// <summary>Decides how a plugin runs: on which engine, and in which process.</summary>
 internal sealed class ModuleRuntimes(HostEnvironment env, RunFolder folders, SharedGroup group, BuildInputs inputs) : IAsyncDisposable

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Data.Options;
 using Change = System.Collections.Generic.KeyValuePair<string, string?>;
 
-namespace MgrPlatform.Modules.Runtimes;
+namespace MgrPlatform.Modules.Runs.Runtimes;
 
 /// <summary>Sends the <c>options</c> and <c>store</c> notifications.</summary>
 internal static class PairChanges

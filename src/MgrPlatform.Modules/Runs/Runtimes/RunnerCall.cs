@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Runtimes;
+namespace MgrPlatform.Modules.Runs.Runtimes;
 
 /// <summary>A request to a module, in progress or completed.</summary>
 /// <param name="Reply">The result. It may still come after <paramref name="Cancel"/>: a module need not be able to stop.</param>

@@ -1,12 +1,12 @@
 using System.Runtime.CompilerServices;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Sandbox;
 
-namespace MgrPlatform.Modules.Runtimes;
+namespace MgrPlatform.Modules.Runs.Runtimes;
 
 /// <summary>What it takes to start one run of a plugin.</summary>
 /// <param name="Plugin">The plugin to run.</param>

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Sandbox;
+namespace MgrPlatform.Modules.Runs.Sandbox;
 
 /// <summary>
 /// The CA certificates below some paths at one moment. Each file is granted singly, because private keys are often stored next to them.

@@ -2,15 +2,15 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using MgrPlatform.Linux;
 using MgrPlatform.Linux.Sandbox;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Sandbox.Kernel;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Sandbox.Kernel;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Sandbox;
+namespace MgrPlatform.Modules.Runs.Sandbox;
 
 /// <summary>The sandbox of one run. The kernel cannot widen it, so a change of the policy needs a new run.</summary>
 public sealed class Confinement

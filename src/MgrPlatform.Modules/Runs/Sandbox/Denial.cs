@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Sandbox;
+namespace MgrPlatform.Modules.Runs.Sandbox;
 
 /// <summary>An operation that a sandbox denied.</summary>
 /// <param name="Operation">Completes "the sandbox does not allow the module to".</param>

@@ -3,10 +3,10 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Sandbox.Kernel;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Sandbox.Kernel;
 
-namespace MgrPlatform.Modules.Sandbox;
+namespace MgrPlatform.Modules.Runs.Sandbox;
 
 /// <summary>
 /// Recognizes a denied operation in the error texts of Python, Node.js, .NET and perror. The kernel reports denials only to the audit log,

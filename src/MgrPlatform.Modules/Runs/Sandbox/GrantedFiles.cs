@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Sandbox;
+namespace MgrPlatform.Modules.Runs.Sandbox;
 
 /// <summary>The files that a sandbox's paths named, and the CA certificates that existed, at one moment.</summary>
 internal sealed class GrantedFiles(string[] paths, CaFiles certificates)

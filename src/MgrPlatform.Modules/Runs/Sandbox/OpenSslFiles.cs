@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace MgrPlatform.Modules.Sandbox;
+namespace MgrPlatform.Modules.Runs.Sandbox;
 
 /// <summary>
 /// The files that OpenSSL reads at its start: its configuration, what that includes, and providers. If one is hidden, Node.js exits

@@ -1,10 +1,10 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Sandbox;
+namespace MgrPlatform.Modules.Runs.Sandbox;
 
 /// <summary>The option <c>mgr/NAME/sandbox</c>, with which an operator imposes, widens or disables a module's sandbox.</summary>
 /// <param name="Text">As it is stored; null when it is not set.</param>

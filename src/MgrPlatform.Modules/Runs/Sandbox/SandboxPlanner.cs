@@ -1,14 +1,14 @@
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Sandbox.Kernel;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Packages;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Sandbox.Kernel;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Sandbox;
+namespace MgrPlatform.Modules.Runs.Sandbox;
 
 /// <summary>Decides each run's sandbox. Thread-safe.</summary>
 /// <param name="storedOptions">With the secrets, because a grant can name a secret option, such as a webhook's URL.</param>

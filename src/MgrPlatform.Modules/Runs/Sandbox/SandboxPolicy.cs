@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Sandbox;
+namespace MgrPlatform.Modules.Runs.Sandbox;
 
 /// <summary>The sandbox that a module's manifest and options call for on one manager.</summary>
 internal sealed record SandboxPolicy(OperatorSandbox Operator)

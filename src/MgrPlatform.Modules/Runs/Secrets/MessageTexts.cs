@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Secrets;
+namespace MgrPlatform.Modules.Runs.Secrets;
 
 /// <summary>The texts in which a message between modules can carry a secret. They are decoded only when they are enumerated.</summary>
 internal static class MessageTexts

@@ -1,8 +1,8 @@
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Declarations;
 
-namespace MgrPlatform.Modules.Secrets;
+namespace MgrPlatform.Modules.Runs.Secrets;
 
 /// <summary>
 /// The values of secret options. They are in the monitors' key-value store, which <c>mon 'allow r'</c> cannot read, and not in the

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Secrets;
+namespace MgrPlatform.Modules.Runs.Secrets;
 
 /// <summary>
 /// Replaces a module's secrets in text that the module produces, such as an exception that quotes a URL. It finds exact copies only.

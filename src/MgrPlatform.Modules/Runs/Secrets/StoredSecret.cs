@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Secrets;
+namespace MgrPlatform.Modules.Runs.Secrets;
 
 /// <summary>The stored form of a secret option: the value of one key.</summary>
 internal sealed record StoredSecret(int Format, string Value, DateTimeOffset Changed)

@@ -1,6 +1,7 @@
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>Which code of a module replies, or why none does. Error messages, listings, the terminal and the console all show it.</summary>
 /// <param name="Explanation">Names the module, its condition and the next step; empty if its newest code runs.</param>

@@ -1,4 +1,6 @@
-namespace MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>
 /// Whether a module handles commands, and if not, why. It is more detailed than <see cref="ModuleState"/>, which cannot get new values

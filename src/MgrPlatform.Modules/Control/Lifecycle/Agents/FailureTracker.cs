@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>
 /// Remembers which folder's code failed last, and its first error, so that a failure of a new version is neither missed nor confused with

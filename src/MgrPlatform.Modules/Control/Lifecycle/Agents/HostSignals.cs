@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>Wakes the host's loop and the tasks that wait for a module. Thread-safe.</summary>
 internal sealed class HostSignals(TimeProvider time) : IDisposable

@@ -1,8 +1,10 @@
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>Finds out when a module has done what it does at its start.</summary>
 internal static class IdleWatch

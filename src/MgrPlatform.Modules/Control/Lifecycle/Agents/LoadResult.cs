@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Declarations;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>The verdict on a plugin, which all tools that load one share.</summary>
 /// <param name="Problem">Why the module does not run; null if it does.</param>

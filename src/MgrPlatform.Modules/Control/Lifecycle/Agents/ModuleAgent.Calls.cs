@@ -1,7 +1,8 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Runs.Declarations;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <content>Calls into the module. They go straight to its current run.</content>
 internal sealed partial class ModuleAgent

@@ -1,16 +1,19 @@
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Secrets;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Packages;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Sandbox;
+using MgrPlatform.Modules.Runs.Secrets;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>One module as the rest of the host sees it. Requests go through its loop, and calls go straight to a run.</summary>
 internal sealed partial class ModuleAgent : IAsyncDisposable

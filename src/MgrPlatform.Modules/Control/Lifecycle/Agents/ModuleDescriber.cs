@@ -1,13 +1,15 @@
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Runtimes.DotNet;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes.DotNet;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>Finds out what a module declares and whether it would run, with a brief load outside its life cycle.</summary>
 internal sealed class ModuleDescriber(ModuleAgent agent, HostEnvironment env, AgentFactory shared)

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Runs.Declarations;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>What a module declared when it was last loaded.</summary>
 /// <param name="Stamp">The stamp of the inspected files; null if the declarations are used only until the next inspection.</param>

@@ -1,7 +1,7 @@
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <param name="author">The module that suggests the command, or that the message is about.</param>
 internal sealed class ModuleHintScope(ModuleAgent author, ModuleDirectory modules, HostEnvironment env) : IHintScope

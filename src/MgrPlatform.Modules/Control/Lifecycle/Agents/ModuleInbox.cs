@@ -1,6 +1,7 @@
 using System.Threading.Channels;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>
 /// The inputs that wait for a module's agent. None is dropped, and the queue is bounded by construction: it holds one input of each kind

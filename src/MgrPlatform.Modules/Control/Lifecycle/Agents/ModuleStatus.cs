@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Processes;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>A module at a moment: what <c>module ls</c> and <c>module info</c> show.</summary>
 /// <param name="Kind">Its language, and where it runs.</param>

@@ -1,9 +1,10 @@
 using System.Text.Json;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>
 /// Looks for a fault around a module that has just failed. The host cannot tell from a module's exception what has caused it, so any

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>The requests whose outcome is not known yet. Used only by the agent's loop.</summary>
 internal sealed class PendingReplies

@@ -1,6 +1,7 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
 
 /// <summary>The errors for a call into a module that has no current run.</summary>
 internal static class UnavailableModule

@@ -1,6 +1,8 @@
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 /// <summary>Chooses the run for a call into a module, and holds the call while a run is being replaced. Thread-safe.</summary>
 internal sealed class CallGate(ModuleAgent agent, TimeProvider time)

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Runs.Runtimes;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 /// <summary>The module's response to a <see cref="QueuedCall"/>, or why there is none.</summary>
 internal readonly record struct CallOutcome(JsonElement Response, CommandResult? Failure = null)
@@ -9,7 +10,7 @@ internal readonly record struct CallOutcome(JsonElement Response, CommandResult?
     /// <summary>The module's handler threw an exception, and the failure's status is its stack trace.</summary>
     public bool HasThrown { get; init; }
 
-    /// <inheritdoc cref="Runtimes.RunnerCall.ReleaseReply"/>
+    /// <inheritdoc cref="RunnerCall.ReleaseReply"/>
     public Action? Release { get; init; }
 
     public static CallOutcome Failed(int errno, string status) => new(default, CommandResult.Failure(errno, status));

@@ -1,10 +1,10 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using Result = System.Action<System.Text.Json.Utf8JsonWriter>;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 internal delegate ValueTask<RpcReply> CallHandler(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken);
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 /// <summary>The callers of the commands in progress, so that a module can check its caller's other permissions.</summary>
 internal sealed class CallerSessions

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 /// <summary>
 /// How ceph-mgr normalizes a Python module's stdout: empty lines are dropped, and every line ends with a newline (observed on 16.2.15,

@@ -1,11 +1,12 @@
 using System.Text.Json;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Findings;
-using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Findings;
+using MgrPlatform.Modules.Data.Tables;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 /// <summary>The parameters and the result of the runner protocol's <c>command</c>.</summary>
 internal static class CommandMessages

@@ -1,9 +1,9 @@
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Processes;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 /// <summary>Counts and logs each failure of a run's handlers, and makes it the module's last error. Thread-safe.</summary>
 internal sealed class HandlerFailures(ModuleAccount account, ModuleLog log, TimeProvider time)

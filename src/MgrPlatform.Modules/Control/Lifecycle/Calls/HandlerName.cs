@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 /// <summary>Identifies a handler of a module in messages.</summary>
 /// <param name="Kind">Such as <c>command</c> or <c>schedule</c>.</param>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 /// <summary>The oldest command of a run, which the host has found to hang.</summary>
 /// <param name="Started">The timestamp of its start, which identifies it.</param>

@@ -1,8 +1,9 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Guards;
-using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Control.Guards;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 /// <summary>Applies the manifest, observe mode and the turn in a reload. <see cref="FeatureRegistry"/> wraps every call in it.</summary>
 internal interface ICallGuard

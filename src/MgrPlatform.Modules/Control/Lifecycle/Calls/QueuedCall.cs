@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 /// <summary>A command or an HTTP request for a run. Both share its queue, its concurrency and its deadline.</summary>
 /// <param name="Method">The method of the runner protocol.</param>

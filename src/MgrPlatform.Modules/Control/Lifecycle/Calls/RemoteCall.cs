@@ -1,10 +1,11 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 /// <summary>Calls a method of a module for another module.</summary>
 internal static class RemoteCall

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
 /// <summary>
 /// Lets requests to fast routes wait in the runner instead of in the host. A Python module handles one at a time, and a round trip for

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>The part of <see cref="ModuleMachine"/> for <c>module attach</c>, after which a person starts the next run by hand.</summary>
 internal sealed class AttachRequest(RunSequence runs)

@@ -1,4 +1,6 @@
-namespace MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>A copy of a <see cref="ModuleMachine"/> after one step, because only the agent's loop may read the machine itself.</summary>
 internal sealed class MachineSnapshot(ModuleMachine machine, DateTimeOffset since, int failedReloads)

@@ -1,6 +1,6 @@
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>What the driver must do, in this order, before the next input.</summary>
 public abstract record ModuleEffect

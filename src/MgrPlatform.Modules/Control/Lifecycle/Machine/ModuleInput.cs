@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>What can happen to a module. Runs are named by the number that <see cref="ModuleEffect.StartRun"/> gave them.</summary>
 public abstract record ModuleInput

@@ -1,7 +1,8 @@
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>
 /// A module's life cycle as a pure state machine from inputs to effects. It owns no process, timer or clock. A reload loads the new run

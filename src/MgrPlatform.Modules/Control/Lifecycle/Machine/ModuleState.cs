@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>A module's lifecycle state; the diagram is in docs/internals/life-cycles.md.</summary>
 public enum ModuleState

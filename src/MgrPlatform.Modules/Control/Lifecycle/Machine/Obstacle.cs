@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>A fault around a module that keeps it from running. The module is then <i>blocked</i>, and is retried forever.</summary>
 /// <param name="Text">It stays the same between attempts, because a health check shows it.</param>

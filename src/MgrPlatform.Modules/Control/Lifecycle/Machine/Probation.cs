@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>
 /// The part of <see cref="ModuleMachine"/> that decides when a failed or blocked module works again. A load proves little, because most

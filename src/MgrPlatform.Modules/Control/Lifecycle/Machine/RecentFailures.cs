@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>Counts a module's failures in the window that ends with the last one.</summary>
 internal sealed class RecentFailures(TimeSpan window)

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>The part of <see cref="ModuleMachine"/> that decides whether and when a failed run or load is retried.</summary>
 internal sealed class RetryTimer(RestartBudget budget, List<ModuleEffect> effects)

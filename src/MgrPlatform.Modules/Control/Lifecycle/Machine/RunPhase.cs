@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>
 /// Where a run is between its load and its exit. A run is one instance of a module's code. Its predecessors are the earlier runs of the

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>What a run is loaded for.</summary>
 internal enum RunPurpose

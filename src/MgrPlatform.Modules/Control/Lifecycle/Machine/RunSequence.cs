@@ -1,6 +1,6 @@
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>
 /// The part of <see cref="ModuleMachine"/> that moves runs through their phases, so that no two of them act at once. The machine

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>The part of <see cref="ModuleMachine"/> for the time from <see cref="ModuleInput.Suspend"/> to its resumption.</summary>
 internal sealed class Suspension(RunSequence runs)

@@ -1,7 +1,7 @@
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Runtimes;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>The notification <c>clock</c>, which gives a module the time of its test. A manager in production never sends it.</summary>
 internal static class ClockMessage

@@ -1,6 +1,7 @@
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Backend;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>
 /// Lets a module catch up with the cluster before a command. A module that keeps state in <c>notify</c> would otherwise report its initial

@@ -1,8 +1,8 @@
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>
 /// The store, options and secrets that a run could read while it was loading. Later changes reach its SDK, but not what the module has

@@ -1,14 +1,16 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Logs;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>
 /// The modules' own librados and CephFS clients. Those that a run leaves behind are fenced: they are blocklisted, and the module's next

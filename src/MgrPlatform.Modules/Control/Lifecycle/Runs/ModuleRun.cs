@@ -1,20 +1,22 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Runtimes.Sampling;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Runtimes.Sampling;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>
 /// One loaded instance of a module's code. This class sends it commands within its limits, tracks the commands in progress, and waits

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>
 /// Sends notifications to a run, at most one of a type at a time. What happens meanwhile is merged into the latest, or for types where each

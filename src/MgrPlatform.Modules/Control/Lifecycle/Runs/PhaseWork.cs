@@ -1,10 +1,13 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>Does the work of one <see cref="RunPhase"/> at a time, and reports the result. The machine decides what follows.</summary>
 internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)

@@ -1,9 +1,11 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Runs.Logs;
 using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>
 /// Keeps one run from changing anything before its predecessor is gone, or after it was stopped. Thread-safe.

@@ -1,17 +1,19 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Runtimes.Sampling;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Runtimes.Sampling;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>Gives a module's runners their options and store in <c>initialize</c>, and every later change. Thread-safe.</summary>
 internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, AgentFactory shared)

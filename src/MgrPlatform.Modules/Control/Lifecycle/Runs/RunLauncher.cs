@@ -1,15 +1,17 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Options;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>What the starts of all runs share: the runtimes, the limits on parallel starts, and the <c>initialize</c> request.</summary>
 #pragma warning disable CA1001 // An upgrade can outlive its term. Disposing the semaphore would leave it waiting there forever.

@@ -1,13 +1,16 @@
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Declarations;
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Stores;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Sandbox;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>The work of <see cref="RunPhase.Loading"/> for one run: it checks the plugin, starts the process, and constructs it.</summary>
 internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEffect.StartRun order)

@@ -1,7 +1,7 @@
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Runtimes;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>Finds out why a runner's connection has closed.</summary>
 internal static class RunnerExit

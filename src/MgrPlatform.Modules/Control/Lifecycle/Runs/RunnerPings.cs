@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>Pings a runner, and notices when it stops responding. Only the loop that supervises the run may call this.</summary>
 /// <param name="logStacks">Is called once for a ping that has waited for half of its timeout.</param>

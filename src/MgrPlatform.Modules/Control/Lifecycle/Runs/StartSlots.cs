@@ -1,8 +1,8 @@
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>
 /// Limits how many modules load at a time, because loads that compete for the CPUs would all come close to their timeout. A load that

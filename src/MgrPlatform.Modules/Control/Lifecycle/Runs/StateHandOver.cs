@@ -1,12 +1,12 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 
 /// <summary>Keeps the state that a run has exported in a reload, until the run that opens next imports it. Thread-safe.</summary>
 internal sealed class StateHandOver(ModuleLog log, TimeProvider time)

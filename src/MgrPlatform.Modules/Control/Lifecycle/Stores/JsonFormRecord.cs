@@ -1,7 +1,8 @@
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>
 /// The JSON form of a .NET module's stored values: <c>attributes</c> if their JSON attributes were applied, or else <c>plain</c>. A value

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Unicode;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Lifecycle.Data;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>Reads or replaces all keys of one module, byte for byte.</summary>
 internal sealed class ModuleStore(IModuleBackend backend, string module)

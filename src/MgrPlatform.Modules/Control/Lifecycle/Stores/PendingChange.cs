@@ -1,9 +1,9 @@
 using System.Text.Json.Serialization;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Modules.Lifecycle.Data;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>
 /// Options and data that a module must get before its next run starts. They need many writes, and the monitors have no transactions, so

@@ -1,13 +1,14 @@
 using System.Collections.Concurrent;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Logs;
 using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
-namespace MgrPlatform.Modules.Lifecycle.Data;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>Carries out each <see cref="PendingChange"/>. Thread-safe.</summary>
 internal sealed partial class PendingChanges(

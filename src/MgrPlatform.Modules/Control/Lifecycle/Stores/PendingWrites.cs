@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>
 /// A module's writes that the monitors have not confirmed yet. They can take effect after their run has exited, so the next run must

@@ -1,7 +1,7 @@
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Lifecycle.Data;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>The last purge of the module that it is named after. It stays, because a manager can be down for any length of time.</summary>
 /// <param name="Id">That of the purge's <see cref="PendingChange"/>.</param>

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace MgrPlatform.Modules.Lifecycle.Data;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 internal static class RecordId
 {

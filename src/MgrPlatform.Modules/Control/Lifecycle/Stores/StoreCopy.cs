@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Lifecycle.Data;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>Where a copy of a module's store is. Its pieces hold a <see cref="StoreExport"/>, compressed with gzip.</summary>
 /// <param name="Pieces">0 for an empty store.</param>

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Lifecycle.Data;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>The copies that the cluster keeps of a module's store. The record's name is the module's.</summary>
 /// <param name="Copies">Newest first.</param>

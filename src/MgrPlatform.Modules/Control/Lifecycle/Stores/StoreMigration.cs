@@ -1,10 +1,10 @@
-using MgrPlatform.Modules.Lifecycle.Data;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Logs;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>
 /// Copies a module's store, and then runs its migration step between two writes of its record, so that an interrupted step is run again.

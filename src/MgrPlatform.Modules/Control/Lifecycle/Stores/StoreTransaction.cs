@@ -2,10 +2,10 @@ using System.Buffers.Text;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text.Json;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Storage;
 using Writes = System.Collections.Generic.Dictionary<string, string?>;
 
-namespace MgrPlatform.Modules.Lifecycle.Data;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>
 /// The writes of a committed transaction. The monitors have no transactions, so this record is stored before the first key, and deleted

@@ -1,8 +1,9 @@
 using System.Text.Json.Serialization;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>The version of a module's stored data. The record's name is the module's, and data without one has version 1.</summary>
 /// <param name="Version">It is raised before a migration begins, because older code cannot read partly converted data either.</param>

@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using System.Text;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Settings;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 using Writes = System.Collections.Generic.Dictionary<string, string?>;
 
-namespace MgrPlatform.Modules.Lifecycle.Data;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>
 /// Makes the writes of modules to their stores. A module's writes start in the order of the calls, and none starts while a

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Storage;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Storage;
 
-namespace MgrPlatform.Modules.Lifecycle.Data;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>The keys of one module at one moment, with their version and their copies. It performs no I/O.</summary>
 internal sealed class StoredData(KeySnapshot store, string module)

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Lifecycle;
+namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>The store keys that a module's new version has changed on this manager. Safe from any thread.</summary>
 internal sealed class WrittenKeys

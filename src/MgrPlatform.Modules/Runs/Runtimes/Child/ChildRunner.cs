@@ -2,19 +2,19 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Confined;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Runtimes.Sampling;
-using MgrPlatform.Modules.Runtimes.Sharing;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Confined;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Runtimes.Sampling;
+using MgrPlatform.Modules.Runs.Runtimes.Sharing;
+using MgrPlatform.Modules.Runs.Sandbox;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Runtimes.Child;
+namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 
 /// <summary>
 /// A runner that is reached over a socket. The run ends when its process exits or its connection closes, and is then cleaned up.

@@ -2,16 +2,16 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Confined;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Runtimes.Sampling;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Confined;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Runtimes.Sampling;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Runtimes.Child;
+namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 
 /// <summary>
 /// Starts a runner with a private directory, a socket and a one-time token. The runner must connect and send its hello within the start

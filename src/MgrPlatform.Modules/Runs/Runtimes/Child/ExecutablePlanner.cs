@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Processes;
 
-namespace MgrPlatform.Modules.Runtimes.Child;
+namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 
 /// <summary>Starts the program that a manifest names as its <c>command</c>.</summary>
 internal sealed class ExecutablePlanner : ILaunchPlanner

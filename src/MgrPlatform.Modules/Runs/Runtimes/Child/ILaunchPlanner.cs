@@ -1,7 +1,7 @@
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Processes;
 
-namespace MgrPlatform.Modules.Runtimes.Child;
+namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 
 /// <summary>How runners of one language are started.</summary>
 public interface ILaunchPlanner

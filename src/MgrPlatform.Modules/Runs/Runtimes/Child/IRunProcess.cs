@@ -1,7 +1,7 @@
 using System.Net.Sockets;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runs.Processes;
 
-namespace MgrPlatform.Modules.Runtimes.Child;
+namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 
 /// <summary>A runner's own process, or its part of a shared one. Disposing waits until it is completely gone.</summary>
 internal interface IRunProcess : IAsyncDisposable

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runs.Processes;
 
-namespace MgrPlatform.Modules.Runtimes.Child;
+namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 
 /// <summary>The result of running an interpreter once to get its path, version and files.</summary>
 /// <param name="Problem">Why <paramref name="Found"/> is null.</param>

@@ -6,10 +6,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runs.Processes;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Runtimes.Child;
+namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 
 /// <summary>
 /// A child that starts runners: Python's forking parent, or mgrp-shared. Requests and events are JSON lines on its stdin and stdout, each

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Threading.Channels;
 
-namespace MgrPlatform.Modules.Runtimes.Child;
+namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 
 /// <summary>
 /// Kills the process groups of all modules when the manager dies without cleaning up, as after <c>kill -9</c>. Runners then exit, but the

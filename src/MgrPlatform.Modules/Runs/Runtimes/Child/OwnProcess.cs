@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Net.Sockets;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runs.Processes;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Runtimes.Child;
+namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 
 /// <summary>A process in a session of its own, started or forked, with all that it starts.</summary>
 internal sealed class OwnProcess : IRunProcess

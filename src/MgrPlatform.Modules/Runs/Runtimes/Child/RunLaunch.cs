@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runs.Processes;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Runtimes.Child;
+namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 
 /// <summary>A runner that is about to be started.</summary>
 /// <param name="Environment">The complete environment, including the runner protocol's variables.</param>

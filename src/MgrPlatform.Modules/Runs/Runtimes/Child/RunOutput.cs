@@ -2,9 +2,9 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runs.Logs;
 
-namespace MgrPlatform.Modules.Runtimes.Child;
+namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 
 /// <summary>Splits a run's stdout or stderr into lines. Long lines are truncated, and the log drops excessive output.</summary>
 internal sealed partial class RunOutput(Action<string> write)

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace MgrPlatform.Modules.Runtimes.Confined;
+namespace MgrPlatform.Modules.Runs.Runtimes.Confined;
 
 /// <summary>The Ceph options that a sandboxed module cannot read. Ceph does not mark them, so they are recognized by name.</summary>
 internal static class CephSecrets

@@ -1,12 +1,12 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Sandbox;
 using MgrPlatform.PluginSdk;
-using static MgrPlatform.Modules.Basics.CallParameters;
+using static MgrPlatform.Modules.Data.Basics.CallParameters;
 
-namespace MgrPlatform.Modules.Runtimes.Confined;
+namespace MgrPlatform.Modules.Runs.Runtimes.Confined;
 
 /// <summary>Checks a sandboxed module's calls to the manager for ways out of the sandbox, and its reports for denied operations.</summary>
 internal sealed class ConfinedCalls(IRpcHandler calls, Confinement confinement) : IRpcHandler

@@ -1,10 +1,10 @@
 using System.IO.Pipes;
 using MgrPlatform.Linux.Sandbox;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Sandbox.Kernel;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
+using MgrPlatform.Modules.Runs.Sandbox;
+using MgrPlatform.Modules.Runs.Sandbox.Kernel;
 
-namespace MgrPlatform.Modules.Runtimes.Confined;
+namespace MgrPlatform.Modules.Runs.Runtimes.Confined;
 
 /// <summary>Starts a runner inside its sandbox. One thread then supervises its system calls and waits for its exit.</summary>
 internal sealed class ConfinedProcess

@@ -1,11 +1,11 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using MgrPlatform.Modules.Runs.Sandbox;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Runtimes.Confined;
+namespace MgrPlatform.Modules.Runs.Runtimes.Confined;
 
 /// <summary>Adds the diagnosis of a denied operation to a sandboxed module's errors, and keeps its pickles from other modules.</summary>
 internal static class ConfinedReplies

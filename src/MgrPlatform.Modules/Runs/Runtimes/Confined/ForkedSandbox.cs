@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Linux;
 using MgrPlatform.Linux.Sandbox;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Sandbox.Kernel;
+using MgrPlatform.Modules.Runs.Sandbox;
+using MgrPlatform.Modules.Runs.Sandbox.Kernel;
 
-namespace MgrPlatform.Modules.Runtimes.Confined;
+namespace MgrPlatform.Modules.Runs.Runtimes.Confined;
 
 /// <summary>The sandbox of a forked Python runner, which installs it itself (mgrp_runtime/sandbox.py) before it loads the module.</summary>
 internal static class ForkedSandbox

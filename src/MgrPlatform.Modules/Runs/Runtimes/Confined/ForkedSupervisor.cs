@@ -1,10 +1,10 @@
 using System.Net.Sockets;
 using MgrPlatform.Linux;
 using MgrPlatform.Linux.Sandbox;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
+using MgrPlatform.Modules.Runs.Sandbox;
 
-namespace MgrPlatform.Modules.Runtimes.Confined;
+namespace MgrPlatform.Modules.Runs.Runtimes.Confined;
 
 /// <summary>Receives the seccomp listener that a forked Python runner sends before it loads the module, and handles its calls.</summary>
 internal sealed class ForkedSupervisor : IDisposable

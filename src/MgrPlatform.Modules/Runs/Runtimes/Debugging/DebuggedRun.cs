@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 
-namespace MgrPlatform.Modules.Runtimes.Debugging;
+namespace MgrPlatform.Modules.Runs.Runtimes.Debugging;
 
 /// <summary>A run that <c>mgrp_debug.py</c> or <c>mgrp-shared</c> starts. Either may be paused, so the start has no timeout.</summary>
 internal sealed class DebuggedRun : IRunProcess

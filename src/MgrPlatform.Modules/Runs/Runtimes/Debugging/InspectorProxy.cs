@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 
-namespace MgrPlatform.Modules.Runtimes.Debugging;
+namespace MgrPlatform.Modules.Runs.Runtimes.Debugging;
 
 /// <summary>
 /// Forwards a fixed port to the inspector of the newest live Node.js process. The processes cannot listen on that port themselves,

@@ -1,13 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Runtimes.DotNet;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
+using MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
-namespace MgrPlatform.Modules.Runtimes.Debugging;
+namespace MgrPlatform.Modules.Runs.Runtimes.Debugging;
 
 /// <summary>
 /// Starts the runs of the module that is debugged, one at a time. What the debugger attaches to outlives them, so that breakpoints

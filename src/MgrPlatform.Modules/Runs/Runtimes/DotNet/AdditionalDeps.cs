@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runs.Processes;
 
-namespace MgrPlatform.Modules.Runtimes.DotNet;
+namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 /// <summary>Writes a <c>.deps.json</c> that adds assemblies to an application. Of two with one name, .NET takes the newer.</summary>
 internal static class AdditionalDeps

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace MgrPlatform.Modules.Runtimes.DotNet;
+namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 /// <summary>Decides from the compiler's arguments whether a project's settings let an analyzer fail the build.</summary>
 internal static partial class AnalyzerErrors

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Runtimes.DotNet;
+namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 /// <summary>Lets several processes share the output of a plugin's build, for as long as no file in its directory changes.</summary>
 internal sealed class BuildCache(string directory)

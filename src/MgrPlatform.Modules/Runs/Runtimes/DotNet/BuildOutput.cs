@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Runs.Logs;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Runtimes.DotNet;
+namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 /// <summary>Runs the programs of one build, and collects their errors and warnings.</summary>
 internal sealed partial class BuildOutput

@@ -2,12 +2,12 @@ using System.Collections;
 using System.Collections.Immutable;
 using System.Globalization;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 
-namespace MgrPlatform.Modules.Runtimes.DotNet;
+namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 /// <summary>Starts .NET modules in a child: the SDK's runner under <c>dotnet</c>, with a private copy of the built plugin.</summary>
 internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds builds) : ILaunchPlanner

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Processes;
 
-namespace MgrPlatform.Modules.Runtimes.DotNet;
+namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 /// <summary>
 /// The assemblies of a built plugin that are newer than their copies in the shared framework. As in an application, they must replace

@@ -3,12 +3,12 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Hosting;
 using MgrPlatform.PluginSdk.Runner;
 
-namespace MgrPlatform.Modules.Runtimes.DotNet;
+namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 /// <summary>
 /// A module inside the host, in a collectible load context. A context that fails to unload is reported by name.

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Data.Basics;
 
-namespace MgrPlatform.Modules.Runtimes.DotNet;
+namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 /// <summary>Runs trusted .NET modules inside the host (<c>"isolation": "host"</c>).</summary>
 internal sealed class HostedRuntime(PluginBuilds builds, Action<string> reportLeak) : IRuntime

@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Runtimes.DotNet;
+namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 /// <summary>
 /// Gives each run of a .NET plugin a private copy, so that overwriting files never changes a running module's code. A source plugin is

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Modules.Runtimes.DotNet;
+namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 /// <summary>
 /// How MSBuild is run for a plugin's project, and which of its results are the module. The host and <c>mgrp module pack</c> both use

@@ -1,12 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Processes;
 using MgrPlatform.PluginSdk.Runner;
 
-namespace MgrPlatform.Modules.Runtimes.DotNet;
+namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 /// <summary>The settings in a module's <c>.runtimeconfig.json</c>, which the .NET SDK writes from its project.</summary>
 internal sealed class RuntimeSettings

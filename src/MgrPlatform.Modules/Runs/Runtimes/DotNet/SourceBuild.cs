@@ -1,11 +1,11 @@
 using System.Diagnostics;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Packages;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Runtimes.DotNet;
+namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 
 /// <summary>
 /// Builds one project repeatedly. MSBuild runs first, and records its inputs and the compiler's arguments. While only the text of source

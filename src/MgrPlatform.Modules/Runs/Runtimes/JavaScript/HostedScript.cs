@@ -1,9 +1,9 @@
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 using MgrPlatform.Script;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Runtimes.JavaScript;
+namespace MgrPlatform.Modules.Runs.Runtimes.JavaScript;
 
 /// <summary>A JavaScript module on a thread of the manager.</summary>
 internal sealed class HostedScript(RunLaunch launch, ModuleHostOptions options, Action<string> reportLeak) : IRunProcess

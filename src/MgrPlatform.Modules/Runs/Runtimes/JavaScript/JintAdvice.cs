@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Script;
 
-namespace MgrPlatform.Modules.Runtimes.JavaScript;
+namespace MgrPlatform.Modules.Runs.Runtimes.JavaScript;
 
 /// <summary>Predicts a JavaScript plugin's problems on Jint, from its source and from a short trial run.</summary>
 public static partial class JintAdvice

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 
-namespace MgrPlatform.Modules.Runtimes.JavaScript;
+namespace MgrPlatform.Modules.Runs.Runtimes.JavaScript;
 
 /// <summary>Starts JavaScript modules: the plugin's own node or the host's, with the SDK's runner.</summary>
 internal sealed class NodePlanner(ModuleHostOptions options) : ILaunchPlanner

@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 using MgrPlatform.Script;
 
-namespace MgrPlatform.Modules.Runtimes.JavaScript;
+namespace MgrPlatform.Modules.Runs.Runtimes.JavaScript;
 
 /// <summary>Chooses a JavaScript module's engine: node, or <c>mgrp-js</c>.</summary>
 internal sealed class ScriptPlanner(ModuleHostOptions options) : ILaunchPlanner

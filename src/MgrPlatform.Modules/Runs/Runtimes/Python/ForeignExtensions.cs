@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
 
-namespace MgrPlatform.Modules.Runtimes.Python;
+namespace MgrPlatform.Modules.Runs.Runtimes.Python;
 
 /// <summary>
 /// Finds the libraries whose extensions have no build for the host's Python. Loading the module does not reveal one that only a handler

@@ -1,13 +1,13 @@
 using System.IO.Pipes;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Runtimes.Confined;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
+using MgrPlatform.Modules.Runs.Runtimes.Confined;
 using MgrPlatform.Threading;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Runtimes.Python;
+namespace MgrPlatform.Modules.Runs.Runtimes.Python;
 
 /// <summary>
 /// For each interpreter one <c>mgrp_parent.py</c>, which forks the runners, and a second one for Ceph's modules. Its children outlive it.

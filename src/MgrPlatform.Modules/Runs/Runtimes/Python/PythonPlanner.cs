@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 
-namespace MgrPlatform.Modules.Runtimes.Python;
+namespace MgrPlatform.Modules.Runs.Runtimes.Python;
 
 /// <summary>Starts Python modules: the plugin's own interpreter or the host's, with the SDK's runner.</summary>
 internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner

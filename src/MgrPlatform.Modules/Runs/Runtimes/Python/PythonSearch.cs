@@ -1,7 +1,7 @@
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 
-namespace MgrPlatform.Modules.Runtimes.Python;
+namespace MgrPlatform.Modules.Runs.Runtimes.Python;
 
 /// <summary>
 /// Chooses the host's Python. On Enterprise Linux 8 and Ubuntu 20.04, python3 is too old, and a newer one is installed as python3.N.

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Runtimes.Rpc;
+namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>Counts the bytes that the host holds for a runner. Thread-safe.</summary>
 internal sealed class ByteBudget(long limit)

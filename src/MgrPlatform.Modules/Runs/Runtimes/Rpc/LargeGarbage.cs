@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Runtimes.Rpc;
+namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>Frees the memory of a burst of large messages. A quiet manager's next full collection may be hours away.</summary>
 internal static class LargeGarbage

@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 
-namespace MgrPlatform.Modules.Runtimes.Rpc;
+namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>Tells the files that a runner has left in its message directory from the messages in transit. For one caller.</summary>
 internal sealed class LeftoverMessages(RpcLimits limits)

@@ -1,6 +1,6 @@
 using System.Buffers.Text;
 
-namespace MgrPlatform.Modules.Runtimes.Rpc;
+namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>
 /// Handles unpaired surrogates in JSON, such as a lone <c>\ud83c</c>. JavaScript writes them when a string is cut inside an emoji. They are

@@ -3,13 +3,13 @@ using System.Text.Json;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Runner;
 
-namespace MgrPlatform.Modules.Runtimes.Rpc;
+namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>The files that carry the large values of one run's messages (plugin-sdk/protocol, 1.2). Thread-safe.</summary>
 internal sealed class MessageFiles : IDisposable

@@ -4,7 +4,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.PluginSdk.Runner;
 
-namespace MgrPlatform.Modules.Runtimes.Rpc;
+namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>What a message to a runner has besides its value, which is its <c>params</c>, <c>result</c> or <c>error</c>.</summary>
 /// <param name="Method">One of the protocol's names, which need no escaping. Null for a response.</param>

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Modules.Runtimes.Rpc;
+namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>A message for a runner. A descriptor travels with its first byte, so the runner has it before it parses the line.</summary>
 /// <param name="Budget">What its bytes count against while it is queued.</param>

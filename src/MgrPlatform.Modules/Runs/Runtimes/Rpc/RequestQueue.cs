@@ -1,6 +1,6 @@
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
 
-namespace MgrPlatform.Modules.Runtimes.Rpc;
+namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>
 /// Limits how many of a runner's requests are handled at a time, and starts the others in the order of their arrival. Each method has its

@@ -4,13 +4,13 @@ using System.IO.Pipelines;
 using System.Text.Json;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Runner;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Runtimes.Rpc;
+namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>
 /// JSON-RPC 2.0, one message per line, both directions over one stream (plugin-sdk/protocol, section 1). Every queue and length has a

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Runtimes.Rpc;
+namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>The member <c>error</c> of a response (plugin-sdk/protocol, 1.1).</summary>
 internal static class RpcErrors

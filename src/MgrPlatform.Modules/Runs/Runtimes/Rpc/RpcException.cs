@@ -1,6 +1,6 @@
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Runtimes.Rpc;
+namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>The connection to a runner closed, or the runner violated the protocol. Every call in progress fails with it.</summary>
 public sealed class RpcException(string reason) : Exception(reason)

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Runtimes.Rpc;
+namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>
 /// Holds back the writes that one thread causes while it forwards several requests or responses of routes. Each runner then gets them in

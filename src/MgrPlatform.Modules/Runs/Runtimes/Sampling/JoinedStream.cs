@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Runtimes.Sampling;
+namespace MgrPlatform.Modules.Runs.Runtimes.Sampling;
 
 /// <summary>Reads from one stream and writes to another. It owns both.</summary>
 internal sealed class JoinedStream(Stream input, Stream output) : Stream

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Basics;
-using static MgrPlatform.Modules.Basics.DeclarationFields;
+using MgrPlatform.Modules.Data.Basics;
+using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
-namespace MgrPlatform.Modules.Runtimes.Sampling;
+namespace MgrPlatform.Modules.Runs.Runtimes.Sampling;
 
 /// <summary>A runner's result for <c>profile</c>. The module controls the runner, so the result is checked and bounded.</summary>
 /// <param name="IsTruncated">The runner stopped early to stay within its limits.</param>

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Runtimes.Sampling;
+namespace MgrPlatform.Modules.Runs.Runtimes.Sampling;
 
 internal enum ProfileKind
 {

@@ -2,11 +2,11 @@ using System.IO.Pipes;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
 
-namespace MgrPlatform.Modules.Runtimes.Sampling;
+namespace MgrPlatform.Modules.Runs.Runtimes.Sampling;
 
 /// <summary>
 /// A second connection to a JavaScript runner, which does not read its socket while the module computes. It uses two named pipes,

@@ -1,7 +1,7 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Runtimes.Sampling;
+namespace MgrPlatform.Modules.Runs.Runtimes.Sampling;
 
 /// <summary>Which profiles a run can provide, and how much memory they may take. A refusal is a <see cref="CommandException"/>.</summary>
 internal static class ProfileRules

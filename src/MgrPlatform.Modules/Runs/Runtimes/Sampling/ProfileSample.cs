@@ -1,4 +1,4 @@
-namespace MgrPlatform.Modules.Runtimes.Sampling;
+namespace MgrPlatform.Modules.Runs.Runtimes.Sampling;
 
 /// <param name="Stack">Printable code locations, innermost first, or one type. It is empty for an idle event loop.</param>
 /// <param name="Value">Microseconds of CPU time, bytes of growth, or 1 for a thread.</param>

@@ -1,8 +1,8 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runs.Logs;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Runtimes.Sampling;
+namespace MgrPlatform.Modules.Runs.Runtimes.Sampling;
 
 /// <summary>Writes the stacks of a run that seems to hang to its module's log, or the reason why there are none.</summary>
 internal sealed class StackLog(IRunner runner, ModuleLog log, TimeProvider time)

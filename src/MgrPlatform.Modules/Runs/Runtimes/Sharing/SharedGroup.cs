@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Basics;
-using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Logs;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Modules.Runtimes.Sharing;
+namespace MgrPlatform.Modules.Runs.Runtimes.Sharing;
 
 /// <summary>The modules that share a process. Starts it on demand and excludes a module that has broken it twice.</summary>
 internal sealed partial class SharedGroup(HostEnvironment env, string runDirectory)

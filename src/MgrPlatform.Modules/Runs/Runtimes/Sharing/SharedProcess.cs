@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using MgrPlatform.Linux;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 using MgrPlatform.Threading;
 
-namespace MgrPlatform.Modules.Runtimes.Sharing;
+namespace MgrPlatform.Modules.Runs.Runtimes.Sharing;
 
 /// <summary>One mgrp-shared process. It exits with its last tenant; an earlier exit means that a module broke it.</summary>
 internal sealed class SharedProcess

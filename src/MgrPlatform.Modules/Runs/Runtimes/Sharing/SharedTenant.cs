@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.Json;
-using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Processes;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
-namespace MgrPlatform.Modules.Runtimes.Sharing;
+namespace MgrPlatform.Modules.Runs.Runtimes.Sharing;
 
 /// <summary>One run inside mgrp-shared, as the host sees it.</summary>
 internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IRunProcess

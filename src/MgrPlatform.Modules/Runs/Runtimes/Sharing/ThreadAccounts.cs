@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace MgrPlatform.Modules.Runtimes.Sharing;
+namespace MgrPlatform.Modules.Runs.Runtimes.Sharing;
 
 /// <summary>What the threads of mgrp-shared use, by the tenant whose number is in their name. Not thread-safe.</summary>
 internal sealed class ThreadAccounts(int processId)

@@ -1,6 +1,6 @@
 using MgrPlatform.Linux.Sandbox;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Modules.Runs.Sandbox.Kernel;
 
 /// <summary>Which process installs a seccomp filter, which decides how it can recognize the module's own process and connection.</summary>
 internal enum FilterMode

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using MgrPlatform.Linux;
 using MgrPlatform.Linux.Sandbox;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Modules.Runs.Sandbox.Kernel;
 
 /// <summary>What this host's kernel can enforce.</summary>
 /// <param name="LandlockAbi">0 without Landlock.</param>

@@ -1,8 +1,8 @@
 using MgrPlatform.Linux;
 using MgrPlatform.Linux.Sandbox;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Modules.Runs.Sandbox.Kernel;
 
 /// <summary>A Landlock ruleset for one ABI. Every right that it handles is denied unless a rule grants it.</summary>
 internal sealed class LandlockRules

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using MgrPlatform.Linux;
 using MgrPlatform.Linux.Sandbox;
-using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Data.Catalog;
 using static MgrPlatform.Linux.Sandbox.Bpf;
 
-namespace MgrPlatform.Modules.Sandbox.Kernel;
+namespace MgrPlatform.Modules.Runs.Sandbox.Kernel;
 
 /// <summary>A sandbox's seccomp filter. It denies what Landlock does not control, or not with this kernel's ABI.</summary>
 internal sealed record SeccompFilter(KernelSupport Kernel, FilterMode Mode)
