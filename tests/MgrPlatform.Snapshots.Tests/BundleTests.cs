@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.State;
+using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 using static MgrPlatform.Snapshots.Tests.SampleBundle;
@@ -226,7 +227,7 @@ public sealed class BundleTests
     }
 
     private static void AssertSame(JsonNode? expected, string actual) =>
-        Assert.Equal(SnapshotDocumentTests.Values(expected!.DeepClone()), SnapshotDocumentTests.Values(JsonNode.Parse(actual)));
+        Assert.Equal(JsonValues.Of(expected!.DeepClone()), JsonValues.Of(JsonNode.Parse(actual)));
 
     private static void AssertNoted(ClusterSnapshot snapshot, string text) =>
         Assert.True(snapshot.Omissions.Any(line => line.Contains(text, StringComparison.Ordinal)), string.Join('\n', snapshot.Omissions));

@@ -57,7 +57,7 @@ internal static class PackageSubcommands
         {
             try
             {
-                await parsed.InvocationConfiguration.Output.WriteLineAsync(await run(parsed, cancellationToken));
+                parsed.InvocationConfiguration.Output.WriteLine(await run(parsed, cancellationToken));
             }
             catch (Exception error) when (error is CommandException or IOException or UnauthorizedAccessException)
             {

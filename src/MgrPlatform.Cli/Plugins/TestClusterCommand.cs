@@ -123,7 +123,7 @@ internal static class TestClusterCommand
 
     private static async Task ServeAsync(TestSession session, TextWriter output, CancellationToken cancellationToken)
     {
-        await output.WriteLineAsync(await RespondAsync(StartAsync, cancellationToken));
+        output.WriteLine(await RespondAsync(StartAsync, cancellationToken));
 
         // A read from the console cannot be cancelled.
         var input = new StreamReader(Console.OpenStandardInput());

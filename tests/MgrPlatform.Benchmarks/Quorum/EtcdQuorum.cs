@@ -32,8 +32,8 @@ internal sealed class EtcdQuorum : IQuorum
     {
         foreach (var i in Enumerable.Range(0, IQuorum.Count))
         {
-            var status = JsonDocument.Parse(await Tool.RunAsync("etcdctl", ["--endpoints", Client(i), "endpoint", "status", "-w", "json"]))
-                .RootElement[0].GetProperty("Status");
+            var reply = await Tool.RunAsync("etcdctl", ["--endpoints", Client(i), "endpoint", "status", "-w", "json"]);
+            var status = JsonElement.Parse(reply)[0].GetProperty("Status");
             if (status.TryGetProperty("leader", out var leader)
                 && leader.GetUInt64() == status.GetProperty("header").GetProperty("member_id").GetUInt64())
             {

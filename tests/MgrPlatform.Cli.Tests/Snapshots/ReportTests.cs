@@ -213,7 +213,7 @@ public sealed class ReportTests
         JsonNode.Parse(JsonBytes.Text(json => dump(json, Release.Pacific)));
 
     private static void AssertSame(JsonNode? expected, JsonNode? actual) =>
-        Assert.Equal(SnapshotDocumentTests.Values(expected!.DeepClone()), SnapshotDocumentTests.Values(actual));
+        Assert.Equal(JsonValues.Of(expected!.DeepClone()), JsonValues.Of(actual));
 
     private static void AssertRefused(byte[] file, string reason) =>
         Assert.Contains(reason, Assert.Throws<SnapshotException>(() => Read(file)).Message, StringComparison.Ordinal);

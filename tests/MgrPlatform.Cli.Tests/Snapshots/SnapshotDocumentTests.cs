@@ -1,8 +1,7 @@
-using System.Globalization;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Cli.Snapshots;
 using MgrPlatform.Snapshots;
+using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
@@ -26,18 +25,8 @@ public sealed class SnapshotDocumentTests
         var recorded = scene.ReadDocuments();
         foreach (var document in (string[])["df", "pg_summary"])
         {
-            var expected = Values(recorded[document]!.DeepClone()).Order(StringComparer.Ordinal);
-            Assert.Equal(expected, Values(JsonNode.Parse(documents[document].Span)).Order(StringComparer.Ordinal));
+            var expected = JsonValues.Of(recorded[document]!.DeepClone()).Order(StringComparer.Ordinal);
+            Assert.Equal(expected, JsonValues.Of(JsonNode.Parse(documents[document].Span)).Order(StringComparer.Ordinal));
         }
     }
-
-    /// <summary>Numbers are parsed, because Python and Ceph print the same number with different digits.</summary>
-    internal static IEnumerable<string> Values(JsonNode? node) => node switch
-    {
-        JsonObject members => members.SelectMany(static member => Values(member.Value)),
-        JsonArray items => items.SelectMany(Values),
-        _ when node!.GetValueKind() == JsonValueKind.Number =>
-            [string.Create(CultureInfo.InvariantCulture, $"{node.GetPath()}={(double)node}")],
-        _ => [$"{node.GetPath()}={node}"],
-    };
 }
