@@ -21,8 +21,8 @@ export default [
   // Their `any` is released: a narrower type would break modules that compile today.
   { files: ['plugin-sdk/javascript/types/{jobs,metrics}.d.ts'], rules: { '@typescript-eslint/no-explicit-any': 'off' } },
   // The console's layers: pages use parts, and both use the data types and helpers above their folders.
-  forbidImports(['console/src/*.ts'], ['**/pages/*', '**/parts/*']),
-  forbidImports(['console/src/parts/*'], ['**/pages/*']),
+  forbidImports(['plugins/rest/frontend/src/*.ts'], ['**/pages/*', '**/parts/*']),
+  forbidImports(['plugins/rest/frontend/src/parts/*'], ['**/pages/*']),
   // Some of their functions run in the browser.
-  { files: ['console/test/*'], languageOptions: { globals: globals.browser } },
+  { files: ['plugins/rest/frontend/test/*'], languageOptions: { globals: globals.browser } },
 ];

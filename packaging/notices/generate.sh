@@ -24,7 +24,7 @@ restore() { quietly dotnet restore "${@:2}" -p:Configuration=Release -p:Artifact
 portable() {
   [ ! -d "$work/portable" ] || return 0
   local project name bundles
-  MGRP_CONSOLE=required quietly console/build.sh
+  MGRP_CONSOLE=required quietly plugins/rest/frontend/build.sh
   restore portable src/MgrPlatform.Cli
   for project in plugin-sdk/examples/*/*.csproj; do restore portable "$project" -p:MgrpSdk="$PWD/plugin-sdk/dotnet"; done
   restore host packaging/notices/AppHost.proj

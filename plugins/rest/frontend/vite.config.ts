@@ -3,7 +3,7 @@ import { defineConfig } from 'vite';
 export default defineConfig({
   base: './',
   build: {
-    outDir: '../artifacts/console',
+    outDir: '../../../artifacts/console',
     emptyOutDir: true,
     license: { fileName: 'licenses.md' },
     // There is only one script, and licenses.md would not cover this code of Vite's.

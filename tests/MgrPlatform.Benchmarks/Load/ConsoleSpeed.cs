@@ -30,7 +30,7 @@ internal sealed class ConsoleSpeed : IBenchmark
     private async Task BrowseAsync(Report report, params string[] arguments)
     {
         var said = await Tool.RunAsync(
-            "env", [$"MGRP={Tool.Mgrp}", "node", RepositoryFolder.File("console/test/timings.mjs"), .. arguments]);
+            "env", [$"MGRP={Tool.Mgrp}", "node", RepositoryFolder.File("plugins/rest/frontend/test/timings.mjs"), .. arguments]);
         foreach (var words in said.Trim().Split('\n').Select(static line => line.Split(' ', 3)))
         {
             double Number(int at) => double.Parse(words[at], CultureInfo.InvariantCulture);

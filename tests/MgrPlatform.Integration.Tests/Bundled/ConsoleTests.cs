@@ -5,14 +5,14 @@ using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Integration.Tests.Bundled;
 
-/// <summary><c>console/test</c>, in a real browser.</summary>
+/// <summary><c>plugins/rest/frontend/test</c>, in a real browser.</summary>
 public sealed class ConsoleTests
 {
     private const string MainFile = "console.test.mjs";
 
     public static TheoryData<string> PageFiles =>
     [
-        .. new DirectoryInfo(RepositoryFolder.File("console/test")).GetFiles("*.test.mjs").Select(static file => file.Name)
+        .. new DirectoryInfo(RepositoryFolder.File("plugins/rest/frontend/test")).GetFiles("*.test.mjs").Select(static file => file.Name)
             .Where(static name => name != MainFile),
     ];
 
@@ -28,7 +28,7 @@ public sealed class ConsoleTests
     {
         OfficialCeph.Need(Environment.GetEnvironmentVariable("CHROMIUM") ?? "/usr/bin/chromium", "chromium");
         OfficialCeph.Need(RepositoryFolder.File("artifacts/console/console.js"), "npm and Node.js 26");
-        var node = new ProcessStartInfo("node", ["--test-reporter=tap", RepositoryFolder.File($"console/test/{file}")]);
+        var node = new ProcessStartInfo("node", ["--test-reporter=tap", RepositoryFolder.File($"plugins/rest/frontend/test/{file}")]);
         node.Environment["MGRP"] = Mgrp.Program;
 
         var run = await ToolRun.RunAsync(node, TimeSpan.FromMinutes(9), TestContext.Current.CancellationToken);

@@ -93,7 +93,7 @@ public sealed class ConsoleFigureTests
             static url => url is not null,
             "rest has an address",
             Token);
-        return new ProcessStartInfo("node", [RepositoryFolder.File("console/test/real-ceph.mjs")])
+        return new ProcessStartInfo("node", [RepositoryFolder.File("plugins/rest/frontend/test/real-ceph.mjs")])
         {
             Environment =
             {

@@ -7,10 +7,10 @@ old=$(realpath "$1")/bin
 cd "$(dirname "$0")/../../.."
 work=$(mktemp -d /tmp/mgrp-optional-XXXXXX)
 trap 'rm -rf "$work"' EXIT
-git ls-files -z console packaging plugin-sdk/javascript | tar --null -T - -c | tar -C "$work" -x
+git ls-files -z plugins/rest/frontend packaging plugin-sdk/javascript | tar --null -T - -c | tar -C "$work" -x
 cd "$work"
 unset MGRP_CONSOLE
-scripts=(console/build.sh plugin-sdk/javascript/vendor/build.sh)
+scripts=(plugins/rest/frontend/build.sh plugin-sdk/javascript/vendor/build.sh)
 
 # is_skipped REASON VARIABLE=VALUE...
 is_skipped() {

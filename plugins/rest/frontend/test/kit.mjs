@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 
-export const MGRP = resolve(process.env.MGRP ?? join(import.meta.dirname, '../../artifacts/bin/MgrPlatform.Cli/debug/mgrp'));
+export const MGRP = resolve(process.env.MGRP ?? join(import.meta.dirname, '../../../../artifacts/bin/MgrPlatform.Cli/debug/mgrp'));
 const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 120_000);
 const DESKTOP = { width: 1360, height: 800 };
 const PHONE = { width: 390, height: 800 };
@@ -310,7 +310,7 @@ export async function checkLayout(page, name, check) {
 /** Tests a module's page in a cluster of its own. SCREENSHOT names a file for a picture of the page at the end. */
 export function testPage(module, { dev: options = [], plugins }, check) {
   test(`the page of ${module}`, async (context) => {
-    const dev = await startDev(...options, ...(plugins ? ['--plugin-path', resolve(import.meta.dirname, '../..', plugins)] : []));
+    const dev = await startDev(...options, ...(plugins ? ['--plugin-path', resolve(import.meta.dirname, '../../../..', plugins)] : []));
     context.after(() => dev.stop());
     await dev.ceph('mgr', 'module', 'enable', module);
     const browser = await launch();

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { fillCommand, go, launch, logIn, open, see, shoot, shootAtBothWidths, startDev, submit } from './kit.mjs';
 
-const folder = process.argv[2] ?? join(import.meta.dirname, '../../docs/operators/console');
+const folder = process.argv[2] ?? join(import.meta.dirname, '../../../../docs/operators/console');
 const dev = await startDev('--osds', '24', '--pgs', '512', '--backfill-speed', '0');
 const browser = await launch();
 try {

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { go, launch, logIn, open, press, section, see, shoot, shootAtBothWidths, startDev } from './kit.mjs';
 
-const folder = process.argv[2] ?? join(import.meta.dirname, '../../docs/operators/console');
+const folder = process.argv[2] ?? join(import.meta.dirname, '../../../../docs/operators/console');
 const dev = await startDev('--osds', '48', '--plugin-path', join(import.meta.dirname, 'planner'));
 const browser = await launch();
 try {
