@@ -80,8 +80,9 @@ public sealed class TidyTests
             .Where(path => Repository.Read(path).Contains("BinaryPrimitives", StringComparison.Ordinal))
             .Where(path => !ExcusedByteOrder.Any(excused => path.StartsWith(excused, StringComparison.Ordinal))));
 
-    /// <summary>The length prefix of Ceph's admin socket is not part of the messenger's protocol.</summary>
-    private static readonly string[] ExcusedByteOrder = ["src/MgrPlatform.Commands/AdminSocket/"];
+    /// <summary>The length prefix of Ceph's admin socket and the files of time zones are not part of Ceph's protocol.</summary>
+    private static readonly string[] ExcusedByteOrder =
+        ["src/MgrPlatform.Commands/AdminSocket/", "src/MgrPlatform.Modules/Features/Schedules/ZoneOffsets.cs"];
 
     // What stands in a raw string is text: to break it would change it.
     private static IEnumerable<string> LongLines(string path)

@@ -21,6 +21,23 @@ public sealed class ClockChangeTests
         Assert.All(changes, Check);
     }
 
+    /// <summary>The values are those of <c>zdump</c>.</summary>
+    [Theory]
+    [InlineData("Africa/Cairo", 2156191200, 7200, 10800)]
+    [InlineData("Africa/Cairo", 2171912400, 10800, 7200)]
+    [InlineData("America/Santiago", 2153962800, -10800, -14400)]
+    [InlineData("America/Santiago", 2167272000, -14400, -10800)]
+    [InlineData("America/Nuuk", 2153350800, -7200, -3600)]
+    [InlineData("America/Nuuk", 2172099600, -3600, -7200)]
+    [InlineData("Asia/Jerusalem", 2153174400, 7200, 10800)]
+    [InlineData("Asia/Jerusalem", 2172092400, 10800, 7200)]
+    [InlineData("Europe/Dublin", 2216250000, 0, 3600)]
+    [InlineData("Europe/Dublin", 2234998800, 3600, 0)]
+    [InlineData("Australia/Lord_Howe", 2216818800, 39600, 37800)]
+    [InlineData("Australia/Lord_Howe", 2233150200, 37800, 39600)]
+    public void A_change_after_the_listed_ones_follows_the_zones_yearly_rule(string zone, long at, int before, int after) =>
+        Check(new Change(zone, at, before, after));
+
     private static void Check(Change change)
     {
         var everyMinute = CronTiming.Parse("* * * * *", change.Zone);

@@ -50,7 +50,7 @@ internal sealed partial class CronTimes
 
     private static string WithAny(string[] fields, int index) => string.Join(' ', fields.Select((field, at) => at == index ? "*" : field));
 
-    private static ZonedCron ParseOne(string expression, string declared, TimeZoneInfo zone)
+    private static ZonedCron ParseOne(string expression, string declared, ZoneOffsets zone)
     {
         try
         {
@@ -66,7 +66,7 @@ internal sealed partial class CronTimes
         }
     }
 
-    private static TimeZoneInfo FindZone(string name)
+    private static ZoneOffsets FindZone(string name)
     {
         var unknown = $"the time zone '{name}' is unknown; use a name such as Europe/Berlin, and install tzdata on the managers' hosts";
         try
@@ -77,9 +77,9 @@ internal sealed partial class CronTimes
 
             // .NET's cache ignores case, so a wrong spelling would work only after another module had used the right one.
             var isMisspelled = zone.Id != name && zone.Id != "UTC" && zone.Id.Equals(name, StringComparison.OrdinalIgnoreCase);
-            return isMisspelled ? throw new FormatException(unknown) : zone;
+            return isMisspelled ? throw new FormatException(unknown) : ZoneOffsets.Of(zone);
         }
-        catch (Exception error) when (error is TimeZoneNotFoundException or InvalidTimeZoneException or SecurityException)
+        catch (Exception error) when (error is TimeZoneNotFoundException or InvalidTimeZoneException or SecurityException or IOException)
         {
             throw new FormatException(unknown, error);
         }

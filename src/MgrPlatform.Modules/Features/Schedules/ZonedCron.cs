@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Features.Schedules;
 /// <see cref="TimeZoneInfo.IsInvalidTime"/>, which are wrong where daylight saving is negative, as in Europe/Dublin.
 /// </summary>
 /// <param name="cron">Its fields are separated by single spaces.</param>
-internal sealed class ZonedCron(string cron, TimeZoneInfo zone)
+internal sealed class ZonedCron(string cron, ZoneOffsets zone)
 {
     /// <summary>In seconds, like all times here. No zone changes its clocks twice within a day, or by more than a day.</summary>
     private const long Day = 86400;
@@ -20,15 +20,15 @@ internal sealed class ZonedCron(string cron, TimeZoneInfo zone)
     public DateTimeOffset? Next(DateTimeOffset after)
     {
         var cursor = after.ToUnixTimeSeconds();
-        var offset = OffsetAt(cursor);
+        var offset = zone.At(cursor);
         while (NextWallTime(cursor + offset) is { } wallTime)
         {
             var due = wallTime - offset;
             var end = Math.Min(due, cursor + Day);
-            if (OffsetAt(end) != offset)
+            if (zone.At(end) != offset)
             {
                 var change = FindChange(cursor, end, offset);
-                (cursor, offset) = (change - 1, OffsetAt(change));
+                (cursor, offset) = (change - 1, zone.At(change));
                 if (wallTime < change + offset)
                 {
                     return DateTimeOffset.FromUnixTimeSeconds(change); // The clocks skip this wall time.
@@ -41,7 +41,7 @@ internal sealed class ZonedCron(string cron, TimeZoneInfo zone)
             else
             {
                 cursor = Math.Max(end, due - (2 * Day)); // An earlier change cannot skip or repeat this wall time.
-                offset = OffsetAt(cursor);
+                offset = zone.At(cursor);
             }
         }
 
@@ -54,15 +54,13 @@ internal sealed class ZonedCron(string cron, TimeZoneInfo zone)
         return next <= after ? throw new InvalidOperationException($"the cron expression '{cron}' does not advance") : next;
     }
 
-    private long OffsetAt(long time) => (long)zone.GetUtcOffset(DateTimeOffset.FromUnixTimeSeconds(time)).TotalSeconds;
-
     /// <summary>The first second after <paramref name="start"/> that has another offset.</summary>
     private long FindChange(long start, long end, long offset)
     {
         while (end - start > 1)
         {
             var middle = start + ((end - start) / 2);
-            (start, end) = OffsetAt(middle) == offset ? (middle, end) : (start, middle);
+            (start, end) = zone.At(middle) == offset ? (middle, end) : (start, middle);
         }
 
         return end;
@@ -70,8 +68,8 @@ internal sealed class ZonedCron(string cron, TimeZoneInfo zone)
 
     private bool IsSecondPass(long time)
     {
-        var earlierOffset = OffsetAt(time - Day);
-        var setBack = earlierOffset - OffsetAt(time);
-        return setBack > 0 && OffsetAt(time - setBack) == earlierOffset;
+        var earlierOffset = zone.At(time - Day);
+        var setBack = earlierOffset - zone.At(time);
+        return setBack > 0 && zone.At(time - setBack) == earlierOffset;
     }
 }
