@@ -128,7 +128,7 @@ internal sealed class ProjectInputs
         foreach (var file in _own)
         {
             var name = Path.GetFileName(file.FullPath);
-            if (file.Targets.FirstOrDefault(static target => target.Name != "CheckMgrpSdk") is { } custom)
+            if (file.Targets.FirstOrDefault(static target => target.Name is not ("CheckMgrpSdk" or "CheckMgrpFramework")) is { } custom)
             {
                 yield return $"{name} has the target {custom.Name}";
             }

@@ -48,7 +48,7 @@ public sealed class ModuleKeyTests
             "/api/v2/module/quotas2/routes/teams/red", "/api/v2/module/quotas%2F..%2Fquotas2/routes/teams/red",
             "/api/v2/module/quotas/../quotas2/routes/teams/red", $"{Document}/../log", $"/{Root}/teams/red",
             $"http://localhost{Root}/teams/blue", $"http://localhost{Root}/teams/red/../blue", $"http://localhost{Root}/teams/red/..#",
-            $@"http://localhost{Root}/teams/red/..\..\..\..\..\osd", $"http://localhost#{Root}/teams/red",
+            $"http://localhost#{Root}/teams/red",
         ];
 
         foreach (var path in denied)
@@ -56,6 +56,8 @@ public sealed class ModuleKeyTests
             Assert.Equal((path, 403), (path, await SendRawAsync(rest, token, "GET", path)));
         }
 
+        // Kestrel itself refuses a backslash in an absolute target.
+        Assert.Equal(400, await SendRawAsync(rest, token, "GET", $@"http://localhost{Root}/teams/red/..\..\..\..\..\osd"));
         Assert.Empty(_calls);
         foreach (var path in (string[])["/teams/red", "/teams/red/", "/teams/%72ed/x?a=../b"])
         {

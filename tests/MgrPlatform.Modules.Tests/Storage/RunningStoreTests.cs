@@ -167,7 +167,7 @@ public sealed class RunningStoreTests
         {
             "python" => ("module.py", Python, """ "language": "python", "sandbox": {"files": {"read": ["option:file"]}} """),
             "dotnet" => ("Keeper.cs", CSharp, """ "language": "dotnet", "sandbox": {} """),
-            "executable" => ("runner.py", WithoutSdk, """ "command": ["python3", "runner.py"] """),
+            "executable" => ("runner.py", WithoutSdk, """ "command": ["python3", "runner.py"], "sandbox": false """),
             _ => ("index.mjs", JavaScript, $$""" "language": "javascript", "engine": "{{runtime}}", "sandbox": {} """),
         };
         return TestModuleHost.StartAsync(
