@@ -28,7 +28,9 @@ BUILD_TYPESCRIPT = Step('build/typescript', ['plugin-sdk/javascript/vendor/build
 
 
 def find_suites() -> list[tuple[str, str]]:
-    paths = [PurePath(name) for name in checkout.files() if name.startswith(('.ci/', 'plugin-sdk/', 'plugins/'))]
+    # ConsoleTests runs those of the frontend.
+    paths = [PurePath(name) for name in checkout.files()
+             if name.startswith(('.ci/', 'plugin-sdk/', 'plugins/')) and '/frontend/' not in name]
     return sorted({(str(path.parent), language)
                    for path in paths for pattern, language in LANGUAGES.items() if path.match(f'test*/{pattern}')})
 

@@ -17,7 +17,9 @@ public sealed class OwnTests
                 foreach (var folder in Directory.EnumerateDirectories(
                     Path.Combine(Repository.Root, top), "test*", SearchOption.AllDirectories))
                 {
-                    if (Path.GetRelativePath(Repository.Root, folder).Split('/').Any(static part => part is "node_modules" or ".sdk"))
+                    // ConsoleTests runs those of the frontend, which each need a browser and a cluster.
+                    var parts = Path.GetRelativePath(Repository.Root, folder).Split('/');
+                    if (parts.Any(static part => part is "node_modules" or ".sdk" or "frontend"))
                     {
                         continue;
                     }

@@ -47,8 +47,8 @@ public sealed class ModuleKeyTests
             $"{Root}/teams/red/../../../log", $"{Root}/teams/red/../../../../../cluster/osd", $"{Root}/teams/red/.",
             "/api/v2/module/quotas2/routes/teams/red", "/api/v2/module/quotas%2F..%2Fquotas2/routes/teams/red",
             "/api/v2/module/quotas/../quotas2/routes/teams/red", $"{Document}/../log", $"/{Root}/teams/red",
-            $"http://localhost{Root}/teams/blue", $"http://localhost{Root}/teams/red/../blue", $"http://localhost{Root}/teams/red/..#",
-            $"http://localhost#{Root}/teams/red",
+            $"http://localhost{Root}/teams/blue", $"http://localhost{Root}/teams/red/../blue",
+            $@"http://localhost{Root}/teams/red/..\..\..\..\..\osd",
         ];
 
         foreach (var path in denied)
@@ -56,8 +56,12 @@ public sealed class ModuleKeyTests
             Assert.Equal((path, 403), (path, await SendRawAsync(rest, token, "GET", path)));
         }
 
-        // Kestrel itself refuses a backslash in an absolute target.
-        Assert.Equal(400, await SendRawAsync(rest, token, "GET", $@"http://localhost{Root}/teams/red/..\..\..\..\..\osd"));
+        // Kestrel itself refuses an absolute target with a fragment.
+        foreach (var path in (string[])[$"{Root}/teams/red/..#", $"#{Root}/teams/red"])
+        {
+            Assert.Equal((path, 400), (path, await SendRawAsync(rest, token, "GET", $"http://localhost{path}")));
+        }
+
         Assert.Empty(_calls);
         foreach (var path in (string[])["/teams/red", "/teams/red/", "/teams/%72ed/x?a=../b"])
         {
