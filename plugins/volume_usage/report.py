@@ -113,7 +113,7 @@ def totals(rows: list[Row], by: str) -> Table:
     keys = GROUPS[by]
     result: list[dict[str, Any]] = [{**dict(zip(keys, key)), **_add_up(group, unread)} for key, group in groups.items()]
     result.sort(key=lambda total: -total["at_least"])
-    sums = [Column("volumes", "number"), _USED, Column("at_least", "bytes", "AT LEAST"), _SIZE, _SNAPSHOTS]
+    sums = [Column("volumes", "number"), _USED, Column("at_least", "bytes", "KNOWN"), _SIZE, _SNAPSHOTS]
     return Table([*keys, *sums, _AGE, "note", _IN_SNAPSHOTS, UPPER_BOUND, _HIDDEN_SNAPSHOTS, _LISTING_AGE, "remark"], result)
 
 

@@ -1,7 +1,7 @@
 // The line that runs a command in a shell. test/command-lines.test.mjs imports this file, so its imports have extensions.
 import type { Values } from './api';
 import { plainTextOf, withoutSecrets, type Argument, type Signature } from './commandModel.ts';
-import { programFor, type ModuleHost } from './moduleHost.ts';
+import { MANAGER, programFor, type ModuleHost } from './moduleHost.ts';
 
 /** Ceph's CLI takes these for itself, and also every abbreviation of them. */
 const CLI_OPTIONS = `admin-daemon block cluster completion concise conf connect-timeout daemon-output-file format help id in-file name
@@ -50,6 +50,9 @@ function optionsOf({ argument, texts }: Given): string[] {
   return texts.map((text) => (isFlag(argument) && text === 'true' ? optionOf(argument) : `${optionOf(argument)}=${text}`));
 }
 
+/** Ceph's CLI refuses a string with other characters than printable ASCII. */
+const isPrintable = ({ argument, texts }: Given) => argument.type !== 'CephString' || texts.every((text) => /^[ -~\t-\r]*$/.test(text));
+
 const quote = (word: string) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 /** Secrets are masked, and a required value that is missing appears as NAME. Returns nothing if no line can express the values. */
@@ -66,8 +69,10 @@ export function commandLine(host: ModuleHost, command: Signature, values: Values
   const isAmbiguous = host.commands.some((prefix) => prefix.startsWith(`${command.prefix} `) && `${plainText} `.startsWith(`${prefix} `));
   const count = isAmbiguous ? 0 : countPositions(all);
   const named = all.slice(count);
+  const program = programFor(host, plainText);
+  const isAccepted = program !== MANAGER.cli || all.every(isPrintable);
   // The CLI sends get_command_descriptions itself, and does not accept it from a user.
-  if (!named.every(fitsOption) || plainText.includes('\0') || command.prefix === 'get_command_descriptions') {
+  if (!isAccepted || !named.every(fitsOption) || plainText.includes('\0') || command.prefix === 'get_command_descriptions') {
     return undefined;
   }
   const words = [...all.slice(0, count).flatMap(({ texts }) => texts), ...named.flatMap(optionsOf)];
@@ -75,5 +80,5 @@ export function commandLine(host: ModuleHost, command: Signature, values: Values
   // The CLI passes everything after -- to the command.
   const taken = words.findIndex(isTakenByCli);
   const ordered = taken < 0 ? [...words, ...input] : words.toSpliced(taken, 0, ...input, '--');
-  return [programFor(host, plainText), ...[...command.prefix.split(' '), ...ordered].map(quote)].join(' ');
+  return [program, ...[...command.prefix.split(' '), ...ordered].map(quote)].join(' ');
 }

@@ -12,9 +12,18 @@ export const HIDDEN = '***';
 
 export const isSecret = ({ schema }: Argument): boolean => (schema.items ?? schema).format === 'password';
 
+const SECRET_OPTION = /(^|[-_/ ])(password|passwd|passphrase|pwd|secret|token|credentials?|community|(?<!per_)key|encryption_keys)$/i;
+
+/** Ceph declares no secrets. Its key-value store is where it keeps them, and the name of an option shows whether it is one. */
+function isSecretOfCeph(prefix: string, { name }: Argument, values: Values): boolean {
+  return (prefix === 'config set' && name === 'value' && SECRET_OPTION.test(`${values.name}`))
+    || (['config-key set', 'config-key put'].includes(prefix) && name === 'val');
+}
+
 /** The values as the page may show them. */
 export function withoutSecrets(command: Signature, values: Values): Values {
-  const secrets = command.arguments.filter((argument) => isSecret(argument) && argument.name in values);
+  const secrets = command.arguments
+    .filter((argument) => argument.name in values && (isSecret(argument) || isSecretOfCeph(command.prefix, argument, values)));
   return { ...values, ...Object.fromEntries(secrets.map(({ name }) => [name, HIDDEN])) };
 }
 

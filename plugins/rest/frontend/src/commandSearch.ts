@@ -25,7 +25,8 @@ function costOfWord(word: string, places: string[]): number {
 /** The best match comes first. */
 export function search(commands: Command[], typed: string): Command[] {
   // A pasted line can have a prompt, and options with values before the command.
-  const text = typed.toLowerCase().replace(/^(.*?[\s/])?ceph\s+(-\S+\s+('[^']*'|\S+)\s+)*/, '').trim().replace(/\s+/g, ' ');
+  const text = typed.toLowerCase().replace(/ (-s|--status)\b(?!-)/, ' status')
+    .replace(/^(.*?[\s/])?ceph\s+(-\S+\s+('[^']*'|\S+)\s+)*/, '').trim().replace(/\s+/g, ' ');
   function costOf(command: Command): number {
     const { prefix } = command;
     if (prefix.startsWith(text)) {

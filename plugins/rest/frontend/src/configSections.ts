@@ -34,17 +34,24 @@ export function settingFor(who: string, settings: Setting[]): Setting | undefine
     .sort((one, other) => rank(other) - rank(one))[0];
 }
 
+/** Only the monitors know which daemons a mask matches, so each of these settings may apply to the daemon or section. */
+export function maskedSettingsFor(who: string, settings: Setting[]): Setting[] {
+  return settings.filter((one) => one.who !== one.section && covers(one.section, sectionOf(who)));
+}
+
 function describe(prefix: string, who: string, settings: Setting[], mayShow: (value: string) => boolean): string {
   const others = settings.filter((one) => one.who !== who);
   const listed = ({ who: place, value }: Setting) => `${place} (“${mayShow(value) ? value : HIDDEN}”)`;
   const fallback = settingFor(who, others);
   const overrides = others.filter((one) => one !== fallback && covers(sectionOf(who), one.section));
-  const masked = others.filter((one) => one.who !== one.section && !overrides.includes(one) && covers(one.section, sectionOf(who)));
+  const masked = maskedSettingsFor(who, others).filter((one) => !overrides.includes(one));
+  const [bySection, byMask] = [true, false].map((isPlain) => overrides.filter((one) => (one.who === one.section) === isPlain));
   const after = fallback ? `The value for ${listed(fallback)} will apply.` : 'Its default will apply, unless a local ceph.conf sets it.';
   return [
     prefix === 'config rm' && (others.length < settings.length ? after : `It is not set there, so nothing will change. ${after}`),
     prefix === 'config rm' && masked.length > 0 && `It stays set for ${masked.map(listed).join(', ')}.`,
-    overrides.length > 0 && `It is overridden for ${overrides.map(listed).join(', ')}.`,
+    bySection.length > 0 && `It is overridden for ${bySection.map(listed).join(', ')}.`,
+    byMask.length > 0 && `Daemons that match ${byMask.map(listed).join(' or ')} use that value instead.`,
   ].filter(Boolean).join(' ');
 }
 

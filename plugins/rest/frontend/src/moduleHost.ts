@@ -7,6 +7,9 @@ export const MANAGER: ModuleHost = { observed: [], reading: [], cli: 'ceph', com
 
 export const HostContext = createContext(MANAGER);
 
+/** Whether observe mode holds back the module's changes. */
+export const isHeld = (host: ModuleHost, module: string): boolean => host.observed.includes(module) && !host.reading.includes(module);
+
 export const isBuiltIn = (host: ModuleHost, command: string): boolean => host.built_in.some((start) => `${command} `.startsWith(start));
 
 export function isForHost(host: ModuleHost, command: string): boolean {

@@ -111,7 +111,8 @@ test("every form's line is parsed into its values by Ceph's CLI and by mgrp ceph
     return { prefix: command.prefix, values: withoutSecrets(command, values), line: commandLine(host, command, values) };
   }));
   const hasComma = ({ values }) => Object.values(values).some((value) => Array.isArray(value) && value.some((one) => one.includes(',')));
-  assert.deepEqual(all.filter((one) => !one.line && !hasComma(one)), [], 'only a comma in a list can prevent a line here');
+  const isAscii = ({ values }) => !JSON.stringify(values).includes('ë');
+  assert.deepEqual(all.filter((one) => !one.line && !hasComma(one) && isAscii(one)), [], 'nothing else prevents a line here');
 
   const cases = all.filter(({ line }) => line);
   const words = await splitInBash(cases.map(({ line }) => line));
@@ -142,6 +143,9 @@ test("a module's argument with the name of a configuration option comes after --
 
 test("a value that would select another command is named, and one that the CLI would cut has no line", () => {
   const preview = commands.find(({ prefix }) => prefix === 'preview');
+  const greet = commands.find(({ prefix }) => prefix === 'greet');
+  assert.equal(commandLine(host, greet, { whom: 'Zoë' }), undefined);
+  assert.equal(commandLine({ ...host, cli: 'mgrp ceph', commands: ['greet'] }, greet, { whom: 'Zoë' }), "mgrp ceph greet 'Zoë'");
   assert.equal(commandLine(host, preview, { words: ['add-hosts'] }), 'ceph preview --words=add-hosts');
   assert.equal(commandLine(host, preview, { words: ['-x', 'a,b'] }), undefined);
   assert.equal(commandLine(host, { prefix: 'get_command_descriptions', arguments: [] }, {}), undefined);

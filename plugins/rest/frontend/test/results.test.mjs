@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
 import { checkLayout, fillCommand, go, hold, launch, logIn, MGRP, open, press, see, startDev, submit } from './kit.mjs';
@@ -129,6 +130,40 @@ test('a masked option is not shown in the dialog or in the result', async () => 
   await see(toast(), 'db_password is now “***”.');
   assert.doesNotMatch(await page.locator('body').innerText(), /hush/);
   assert.equal(await dev.ceph('config', 'get', 'mgr', 'mgr/lab/db_password'), 'hush-4711');
+});
+
+test('the Commands page hides a password in the line, the dialog and the result, and shows other values', async () => {
+  for (const [prefix, values] of [
+    ['config set', { who: 'client.rgw', name: 'rgw_keystone_admin_password', value: 'hush-4712' }],
+    ['config set', { who: 'mgr', name: 'mgr/lab/db_password', value: 'hush-4712' }],
+  ]) {
+    await go(page, 'modules/lab');
+    await fillCommand(page, prefix, values);
+    await see(dialog(), "'***'");
+    assert.doesNotMatch(await page.locator('body').innerText(), /hush/);
+    await press(page, 'Cancel');
+  }
+  await fillCommand(page, 'config set', { who: 'osd', name: 'rgw_keystone_token_cache_size', value: '77' });
+  await see(dialog(), 'ceph config set osd rgw_keystone_token_cache_size 77');
+  await press(page, 'Cancel');
+  await go(page, 'commands/config-key+set');
+  await page.locator('[name=val]').fill('hush-4712');
+  await see(page.locator('.shell'), '--val=***');
+});
+
+test('an override with a mask is named after a save, and after config set on the Commands page', async () => {
+  const who = `mgr/host:${hostname().split('.')[0]}`;
+  await dev.ceph('config', 'set', who, 'mgr/lab/greeting', 'masked');
+  await fillCommand(page, 'config set', { who: 'mgr', name: 'mgr/lab/greeting', value: 'yo' });
+  await see(dialog(), `Daemons that match ${who}`);
+  await press(page, 'Run config set');
+  await dialog().waitFor({ state: 'detached' });
+  await see(page.locator('.note.warn'), `Daemons that match ${who}`);
+
+  await go(page, 'modules/lab');
+  await save('greeting', 'shared');
+  await see(toast(), /greeting is now “masked”\.\s+That value is set for mgr\/host:/);
+  await dev.ceph('config', 'rm', who, 'mgr/lab/greeting');
 });
 
 test('an option keeps its line breaks', async () => {
@@ -286,7 +321,7 @@ test('the search finds tasks, choices, synonyms and pasted lines', async () => {
     'remove pool': ['osd pool rm'], 'pool size': ['osd pool get', 'osd pool set'],
     'reboot': ['preview', 'osd set-group', 'osd ok-to-stop'],
     'osd tre': ['osd tree'], '$ sudo ceph -c /etc/ceph/a.conf osd pool set rbd size 2': ['osd pool set'],
-    "mgrp ceph --dir '/a b' module job pause lab x": ['module job pause'],
+    "mgrp ceph --dir '/a b' module job pause lab x": ['module job pause'], 'ceph -s': ['status'],
   })) {
     await page.getByLabel('Search commands').fill(text);
     const found = (await page.locator('a.choice').allInnerTexts()).map((entry) => entry.split('\n')[0]);

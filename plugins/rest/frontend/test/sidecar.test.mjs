@@ -31,13 +31,14 @@ test('the console of a sidecar reports what it cannot do, and the commands that 
     await see(page.getByRole('banner'), /^HEALTH_/);
   }
   await press(page, 'Disable');
-  await press(page, 'Run mgr module disable');
-  await see(page.getByRole('alert'), /nothing was sent; to allow changes, run: mgrp ceph --dir '.*side car' module mode rest act/);
+  await see(page.getByRole('dialog'), /in observe mode.* mgrp ceph --dir '.*side car' module mode rest act/);
+  assert.deepEqual(await page.getByRole('dialog').locator('.end button').allInnerTexts(), ['Close']);
+  await press(page, 'Close');
   if (process.env.SCREENSHOT) await page.screenshot({ path: process.env.SCREENSHOT });
 
   await fillCommand(page, 'mgr module disable', { module: 'rest' });
   await see(page.getByRole('dialog'), /run 'mgrp ceph --dir .* mgr module enable rest' in a shell/);
-  await press(page, 'Cancel');
+  await press(page, 'Close');
   await go(page, 'pages/greeter');
   await see(page.getByRole('main'), /^mgrp ceph --dir .* guests$/);
 
@@ -50,8 +51,9 @@ test('the console of a sidecar reports what it cannot do, and the commands that 
   await setting.locator('[name=name]').fill('mgr/greeter/log_level');
   await see(setting, /^mgrp ceph --dir .* config set mgr mgr\/greeter\/log_level/);
 
-  await go(page, 'commands/osd+set');
-  assert.match(await submit(page, 'osd set', { key: 'noout' }), /module 'rest' is in observe mode/);
+  await fillCommand(page, 'osd set', { key: 'noout' });
+  await see(page.getByRole('dialog'), 'Run this in a shell');
+  await press(page, 'Close');
   assert.equal(await copy(page.getByRole('form', { name: 'osd set' })), 'ceph osd set noout');
   await go(page, 'commands/greet');
   assert.match(await submit(page, 'greet', { whom: 'Ada' }), /hello Ada/);
@@ -59,7 +61,7 @@ test('the console of a sidecar reports what it cannot do, and the commands that 
 
   await fillCommand(page, 'osd pause', {});
   await see(page.getByRole('dialog'), 'Verdict: unsafe');
-  await press(page, 'Cancel');
+  await press(page, 'Close');
 
   await go(page, 'pages/preview');
   assert.match(await submit(page, 'preview', { inbuf: 'ceph osd pause' }), /Verdict: unsafe/);

@@ -1,6 +1,7 @@
 import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, outputOf, queryOf, run, type Reply, type Values } from '../api';
 import { hasAdminFlag, isSecret, type Argument, type Command } from '../commandModel';
+import { useSectionNote } from '../configSections';
 import { dateTime } from '../format';
 import { SessionContext } from '../hooks';
 import { messageOfFailure, watchReply, type Message } from '../outcome';
@@ -121,6 +122,12 @@ function Failure({ message }: { message: Message }) {
   return <div ref={box}><MessageView message={message} /></div>;
 }
 
+/** Ceph's reply to 'config set' is empty, even if another section overrides the value. */
+function Overrides({ values }: { values: Values }) {
+  const text = useSectionNote('config set', values);
+  return text ? <MessageView message={{ text, mood: 'warn' }} /> : null;
+}
+
 /** On a module's page, the section declares how the form is shown. */
 export function CommandForm({ command, section, initial = {} }: { command: Command; section?: Section; initial?: Values }) {
   const form = useRef<HTMLFormElement>(null);
@@ -198,6 +205,7 @@ export function CommandForm({ command, section, initial = {} }: { command: Comma
         </div>
       </form>
       {outcome.failure && <Failure message={outcome.failure} />}
+      {command.prefix === 'config set' && outcome.reply && !outcome.failure && <Overrides values={values} />}
       {outcome.reply && (isStructured
         ? <StructuredResult reply={outcome.reply} time={outcome.time!} section={section} />
         : <ReplyView reply={outcome.reply} view={view} />)}

@@ -3,7 +3,7 @@ import { useContext, useState } from 'preact/hooks';
 import { get, type Values } from '../api';
 import { commandLine } from '../commandLine';
 import { argumentsOf, HIDDEN } from '../commandModel';
-import { readSettings, settingFor } from '../configSections';
+import { maskedSettingsFor, readSettings, settingFor } from '../configSections';
 import { ClusterContext, SessionContext, useLive } from '../hooks';
 import { HostContext, type ModuleHost } from '../moduleHost';
 import { readSettled, type Message } from '../outcome';
@@ -90,11 +90,13 @@ function Field({ option, onSave }: { option: Option; onSave: (value: string, onS
 async function readApplied(host: ModuleHost, manager: string, module: string, before: Option): Promise<Message> {
   const name = `mgr/${module}/${before.name}`;
   const settings = await readSettings(host, SHARED, name);
-  const source = settings && settingFor(`mgr.${manager}`, settings);
-  const isApplied = ({ value }: Option) => (settings ? value === (source?.value ?? '') : value !== before.value);
+  const plain = settings && settingFor(`mgr.${manager}`, settings);
+  const candidates = [plain, ...maskedSettingsFor(`mgr.${manager}`, settings ?? [])];
+  const findSource = ({ value }: Option) => candidates.findIndex((one) => value === (one?.value ?? ''));
+  const isApplied = (option: Option) => (settings ? findSource(option) >= 0 : option.value !== before.value);
   const read = async () => (await get<Option[]>(`module/${module}/option`)).find((one) => one.name === before.name) ?? before;
   const option = await readSettled(read, isApplied);
-  const removal: Values = { who: source?.who ?? SHARED, name };
+  const removal: Values = { who: (candidates[findSource(option)] ?? plain)?.who ?? SHARED, name };
   const warnings = [
     !isApplied(option) && 'The manager has not applied a new value.',
     removal.who !== SHARED && `That value is set for ${removal.who}. To remove it, run: ${

@@ -1,9 +1,10 @@
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Values } from '../api';
 import { useReview } from '../assessment';
 import { withoutSecrets, type Signature } from '../commandModel';
 import { useSectionNote } from '../configSections';
 import { consequenceOf, type Consequence } from '../consequences';
+import { HostContext, isHeld } from '../moduleHost';
 import { NoteView, WrappedTable } from './Findings';
 import { CommandLine, useHints } from './Notes';
 
@@ -23,7 +24,9 @@ interface Props { change: Change; onAnswer: (isMeant: boolean) => void }
 /** Asks before a change, and shows its assessment. The focus is on Cancel: Enter, pressed twice, changes nothing. */
 export function Confirm({ change, onAnswer }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
-  const { prefix, obstacle } = change;
+  const host = useContext(HostContext);
+  const observing = `The console is in observe mode. To allow changes, run: ${host.cli} module mode rest act`;
+  const { prefix, obstacle = isHeld(host, 'rest') ? observing : undefined } = change;
   const values = withoutSecrets(change, change.values);
   const { text, removes, destroys } = change.consequence ?? consequenceOf(prefix, values, change.help);
   const effect = useHints(`${text} ${useSectionNote(prefix, values, change.isSensitive)}`.trim());
@@ -45,7 +48,8 @@ export function Confirm({ change, onAnswer }: Props) {
       <h2 id="question">{obstacle ? 'Run this in a shell' : question}</h2>
       {effect && <p class="sentence">{effect}</p>}
       <CommandLine command={change} values={change.values} />
-      {obstacle ? <p class="note warn">{obstacle}</p> : (
+      {obstacle && <p class="note warn">{obstacle}</p>}
+      {!change.obstacle && (
         <section class="stack assessment" aria-label="Assessment" aria-live="polite" tabIndex={0}>
           <NoteView note={note} />
           {comparison && <WrappedTable label="Before and after" table={comparison} />}
