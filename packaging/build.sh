@@ -96,6 +96,7 @@ tree() {
   cp -r "$work/index" LICENSE "$work/notices/$1/NOTICE" "$2"
   cp -r "$work/doc" "$2"
   copy_examples "$2/examples"
+  packaging/link_manual.py "$2"
   [ -e "$2/sdk/javascript/vendor/sucrase.js" ] || stop "TypeScript support is missing"
   [ -e "$2/plugins/rest/console/console.js" ] || stop "the console is missing"
   rm -f "$2"/*.xml "$2"/sdk/shared/*.{xml,Runner}

@@ -21,6 +21,10 @@ def is_in(file: Path, names: list[str]) -> bool:
     return any(file.is_relative_to(ROOT / name) for name in names)
 
 
+def describe_missing(text: str, target: Path) -> str:
+    return f'{text} (`{target}` in the repository)'
+
+
 def copy_page(page: Path, copy: Path) -> list[Path]:
     """Returns the files that the copy links to."""
     files: list[Path] = []
@@ -32,7 +36,7 @@ def copy_page(page: Path, copy: Path) -> list[Path]:
         if not target.exists():
             sys.exit(f'{page.relative_to(ROOT)}: the link {link["path"]} is dead')
         if is_in(target, FOR_DEVELOPERS) and not is_in(target, FOR_USERS):
-            return f'{link["text"]} (`{target.relative_to(ROOT)}` in the repository)'
+            return describe_missing(link['text'], target.relative_to(ROOT))
         files.extend([file for file in target.iterdir() if file.is_file()] if target.is_dir() else [target])
         return link[0]
 

@@ -44,6 +44,7 @@ stage_common() {
   mkdir -p "$root"/usr/{bin,lib} "$share/doc"
   cp -a "$tree" "$root/usr/lib/mgrp"
   mv "$root/usr/lib/mgrp/doc" "$share/doc/mgrp"
+  ln -s ../../share/doc/mgrp "$root/usr/lib/mgrp/doc" # The READMEs of the examples and modules link to it.
   ln -s ../lib/mgrp/mgrp "$root/usr/bin/mgrp"
   install -m 755 packaging/systemd/start-sidecar.sh "$root/usr/lib/mgrp/bin/mgrp-sidecar"
   put "$root/usr/lib/tmpfiles.d/mgrp.conf" < packaging/systemd/tmpfiles.conf
