@@ -44,6 +44,7 @@ const MAX_CHARS = 64 * 1024;
 const MAX_CAUSES = 8;
 
 const sdkFrame = new RegExp(`^\\s+at .*${RegExp.escape(path.dirname(__dirname))}/(?:lib/|runner).*\n?`, 'gm');
+const loaderFrame = /^\s+at .*\bnode:(?:internal\/(?:modules\/|vm)|diagnostics_channel).*\n?/gm;
 
 /** The text of anything that was thrown, with its stack when it has one. The frames of this SDK tell an author nothing. */
 function traceback(error, depth = 0) {
@@ -51,7 +52,7 @@ function traceback(error, depth = 0) {
     return sentence(error);
   }
   try {
-    const text = cut((error.stack || `${error.name}: ${error.message}`).replace(sdkFrame, '').trimEnd());
+    const text = cut((error.stack || `${error.name}: ${error.message}`).replace(sdkFrame, '').replace(loaderFrame, '').trimEnd());
     return error.cause === undefined || depth === MAX_CAUSES ? text : `${text}\nCaused by: ${traceback(error.cause, depth + 1)}`;
   } catch {
     return sentence(error);

@@ -62,6 +62,7 @@ for (const [title, files, file, line, column] of [
     const error = await host.initialize().then(() => assert.fail('it loaded'), (reason) => reason);
     assert.deepEqual({ ...error.data, traceback: '', errno: 0 }, { errno: 0, traceback: '', file: path.join(host.folder, file), line, column });
     assert.ok(error.data.traceback.includes(error.message.replace(/^\w+: /, '')), error.data.traceback);
+    assert.doesNotMatch(error.data.traceback, /node:internal\/modules/);
   });
 }
 
