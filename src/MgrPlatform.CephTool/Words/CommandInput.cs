@@ -34,7 +34,8 @@ internal static class CommandInput
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
             var reason = Directory.Exists(file) ? $"'{file}' is a directory" : error.Message;
-            throw new CommandLineException($"ceph: cannot read the input file: {reason}", ExitCode.Failure);
+            var advice = File.Exists(Path.Combine(file, "plugin.json")) ? "; make a package of it with 'mgrp module pack'" : "";
+            throw new CommandLineException($"ceph: cannot read the input file: {reason}{advice}", ExitCode.Failure);
         }
     }
 }

@@ -48,7 +48,8 @@ internal static class PackageSubcommands
             ? $"--url URL --sha256 {checksum}    (too large to be stored by the monitors)"
             : $"-i {package}";
         return $"{package}: {what}, {(size + 1023) / 1024} KiB, sha256 {checksum}\n\n"
-            + $"Install it on an mgrp manager or sidecar:\n  ceph module install {(isUnconfined ? "--grant " : "")}{source}";
+            + $"Install it on an mgrp manager, or with 'mgrp ceph --dir DIR' in a sidecar:\n"
+            + $"  ceph module install {(isUnconfined ? "--grant " : "")}{source}";
     }
 
     public static Command Subcommand(Command command, Func<ParseResult, CancellationToken, Task<string>> run)

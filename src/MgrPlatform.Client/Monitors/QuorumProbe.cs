@@ -48,7 +48,7 @@ public sealed record QuorumProbe(IReadOnlyList<ProbedMonitor> Monitors, bool IsF
     {
         var basis = IsFromMonMap ? "" : ", if the configuration lists all monitors";
         var advice = Responding < Needed
-            ? "Start the monitors that do not respond, or check the addresses and the network."
+            ? "Start stopped monitors, check the hosts of those that hang, and check the addresses and the network."
             : "They may be in an election. If this lasts, check their clocks, their disks and the network between them.";
         string[] lines =
         [

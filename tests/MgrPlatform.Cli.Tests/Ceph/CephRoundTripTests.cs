@@ -118,6 +118,14 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_module_directory_as_the_input_file_gets_the_advice_to_pack_it()
+    {
+        var run = await _cluster.RunAsync("-i", RepositoryFolder.File("plugins/webhook"), "config-key", "set", "k");
+
+        Assert.EndsWith("is a directory; make a package of it with 'mgrp module pack'\n", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_polling_command_gets_the_width_and_runs_once_with_period_zero()
     {
         var run = await _cluster.RunAsync("iostat", "-p", "0");
