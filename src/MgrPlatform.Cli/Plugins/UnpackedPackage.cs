@@ -16,13 +16,8 @@ internal sealed class UnpackedPackage : IDisposable
             using var reader = PackageReader.Open(package);
             var folder = Path.Combine(_scratch.FullName, reader.Contents.Name);
             Contents = reader.Contents;
-            reader.Unpack(folder, cancellationToken);
-            Plugin = PluginCatalog.Read(folder, PluginOrigin.Package);
-            if (Plugin.Manifest is not null)
-            {
-                PackedManifest.ConvertToDirectory(Plugin); // The temporary cluster loads it from its plugin path.
-                Plugin = PluginCatalog.Read(folder);
-            }
+            PackedManifest.UnpackAsDirectory(reader, folder, cancellationToken); // The temporary cluster loads it from its plugin path.
+            Plugin = PluginCatalog.Read(folder);
         }
         catch
         {

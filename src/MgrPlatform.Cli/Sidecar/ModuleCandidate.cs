@@ -67,7 +67,7 @@ internal sealed class ModuleCandidate(string folder, string? package, bool isGiv
         if (package is not null && !Directory.Exists(folder))
         {
             using var reader = PackageReader.Open(package);
-            reader.Unpack(folder, cancellationToken);
+            PackedManifest.UnpackAsDirectory(reader, folder, cancellationToken);
         }
     }
 

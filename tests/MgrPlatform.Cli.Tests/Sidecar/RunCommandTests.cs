@@ -44,6 +44,32 @@ public sealed class RunCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_package_that_asks_for_no_sandbox_runs_without_one()
+    {
+        var outside = Path.Combine(_folder.FullName, "site.txt");
+        var module = _folder.CreateSubdirectory("site").FullName;
+        await File.WriteAllTextAsync(outside, "Oslo", Token);
+        await File.WriteAllTextAsync(
+            Path.Combine(module, "plugin.json"), """{"name": "site", "version": "1.0.0", "language": "python", "sandbox": false}""", Token);
+        await File.WriteAllTextAsync(
+            Path.Combine(module, "module.py"),
+            $"""
+            from mgr_module import CLIReadCommand, MgrModule
+
+            class Module(MgrModule):
+                @CLIReadCommand("site")
+                def site(self):
+                    return 0, open("{outside}").read(), ""
+            """,
+            Token);
+        await ToolRun.RunMgrpAsync(_folder.FullName, "module", "pack", "site", "--no-check");
+
+        var run = await ToolRun.RunMgrpAsync(_folder.FullName, "run", "--from", SampleSnapshot.Path, "--module", "site-1.0.0.mgrp", "site");
+
+        Assert.True(run.Output.Trim() == "Oslo", run.Everything);
+    }
+
+    [Fact]
     public async Task The_error_of_a_bundled_module_that_does_not_load_is_only_its_cause()
     {
         string[] args = ["run", "--python", Path.Combine(_folder.FullName, "no-python"), "--from", SampleSnapshot.Path, "checkup"];

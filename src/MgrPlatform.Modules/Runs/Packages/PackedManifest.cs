@@ -30,9 +30,16 @@ public static class PackedManifest
         writer.WriteString(OutdatedCode.LevelField, plugin.IsCephPlugin ? "0.7" : OutdatedCode.CurrentLevel);
     });
 
-    /// <summary>Rewrites the manifest of an unpacked package, so that it means the same in a plugin directory.</summary>
-    public static void ConvertToDirectory(Plugin plugin)
+    /// <summary>Unpacks a package, and rewrites its manifest so that it means the same in a plugin directory.</summary>
+    public static void UnpackAsDirectory(PackageReader package, string folder, CancellationToken cancellationToken)
     {
+        package.Unpack(folder, cancellationToken);
+        var plugin = PluginCatalog.Read(folder, PluginOrigin.Package);
+        if (plugin.Manifest is null)
+        {
+            return;
+        }
+
         var file = FileOf(plugin);
         var records = ReadFields(file).Where(IsRecord).ToList();
         Write(plugin, file, file, writer =>
