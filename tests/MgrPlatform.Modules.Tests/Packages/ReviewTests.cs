@@ -100,6 +100,35 @@ public sealed class ReviewTests
     }
 
     [Fact]
+    public async Task A_sandboxed_package_needs_grant_while_the_option_switches_its_sandbox_off()
+    {
+        const string Reason = "would run without a sandbox, because the option mgr/hello/sandbox is 'off'";
+        await using var host = await PackageHost.StartAsync();
+        host.Grants = false;
+        var (first, second) = (host.Package("1.0.0", fields: Narrow), host.Package("2.0.0", fields: Narrow));
+
+        await host.RefusesAsync("module install --option sandbox=off", first, Reason);
+        await host.Test.Backend.SetOptionAsync("mgr/hello/sandbox", "off", Token);
+        await host.RefusesAsync("module install", first, Reason);
+        Assert.Contains("+ no sandbox", await host.AskAsync("module install --grant", first), StringComparison.Ordinal);
+        await host.RefusesAsync("module upgrade hello", second, Reason);
+
+        await host.AskAsync("module upgrade hello --reset-option sandbox", second);
+        Assert.True((bool)JsonNode.Parse(await host.AskAsync("module info hello --format json"))!["sandbox"]!["confined"]!);
+    }
+
+    [Fact]
+    public async Task An_upgrade_that_removes_an_imposed_sandbox_needs_grant()
+    {
+        await using var host = await PackageHost.StartAsync();
+        host.Grants = false;
+        await host.Test.Backend.SetOptionAsync("mgr/hello/sandbox", "on", Token);
+        await host.AskAsync("module install", host.Package("1.0.0", fields: Unconfined));
+
+        await host.RefusesAsync("module upgrade hello --reset-option sandbox", host.Package("2.0.0", fields: Unconfined), "+ no sandbox");
+    }
+
+    [Fact]
     public async Task Without_Landlock_the_operator_must_grant_a_sandboxed_package()
     {
         await using var host = await PackageHost.StartAsync(landlockAbi: 0);

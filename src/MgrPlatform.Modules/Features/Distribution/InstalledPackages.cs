@@ -76,7 +76,7 @@ internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache,
     private Rollback? FindRollback(string module, StoredPackage current, StoredPackage previous)
     {
         var records = new PackageRecords(env.Backend.Store);
-        var isImposed = OperatorSandbox.IsImposed(module, env.Backend.Options);
+        var isImposed = OperatorSandbox.Of(module, env.Backend.Options).IsImposed;
         var inputs = $"{current.Sha256} {previous.Sha256} {records.RequiresSandbox} {isImposed}";
         if (_rollbacks.TryGetValue(module, out var known) && known.Inputs == inputs)
         {

@@ -286,7 +286,8 @@ internal sealed class PackageInstaller(
             return reviewer.Review(records, contents.Name, sha256, replaced, isNewCode: false) with { GrantReason = null };
         }
 
-        var review = reviewer.Review(records, contents.Name, sha256, old?.Current, isNewCode: old?.Current.Version != contents.Version);
+        var isNewCode = old?.Current.Version != contents.Version;
+        var review = reviewer.Review(records, contents.Name, sha256, old?.Current, isNewCode, install.Options);
         return review with { Refusal = RefuseReplacement(install, contents, sha256, old) ?? review.Refusal };
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Data.Catalog;
@@ -14,19 +15,25 @@ internal sealed class PackageReviewer(
     /// <param name="sha256">A package in the cache.</param>
     /// <param name="replaced">The installed package to compare it with; null for a first installation.</param>
     /// <param name="isNewCode">False for the installed code and for a rollback, because the operator has accepted that code.</param>
-    public PackageReview Review(PackageRecords records, string module, string sha256, StoredPackage? replaced, bool isNewCode)
+    /// <param name="options">The options that change together with the package.</param>
+    public PackageReview Review(
+        PackageRecords records, string module, string sha256, StoredPackage? replaced, bool isNewCode,
+        IReadOnlyDictionary<string, string?>? options = null)
     {
         var plugin = cache.PluginOf(module, sha256);
         var manifest = plugin.Manifest ?? throw new CommandException(Errno.Invalid, $"cannot read the package: {plugin.Problem}");
 
         // Ceph's modules may do anything, so a comparison with one of them would hide all that the package requests.
         var replacesCephs = replaced is null && modules.Find(module)?.Plugin is { HasCephLifeCycle: true };
-        var (before, after) = AsConfined(module, replacesCephs ? null : FindAccess(module, replaced), ModuleAccess.Of(manifest));
+        var present = OperatorSandbox.Of(module, env.Backend.Options);
+        var setting = options?.TryGetValue(OperatorSandbox.OptionName, out var value) == true ? OperatorSandbox.Parse(value) : present;
+        var before = replacesCephs ? null : Apply(present, FindAccess(module, replaced));
+        var after = Apply(setting, ModuleAccess.Of(manifest));
         var difference = AccessDifference.Between(before, after);
 
         // Installing is itself the consent to capabilities and grants.
         var isGuarded = replaced is null ? records.RequiresSandbox && before is not null : IsGuarded(records, before);
-        var grantReason = isNewCode ? FindExposure(after, sha256) : null;
+        var grantReason = isNewCode ? FindExposure(module, setting, after, sha256) : null;
         if (isGuarded && !difference.Added.IsEmpty && (grantReason is null || (after.Sandbox is null && before?.Sandbox is not null)))
         {
             grantReason = difference.From is null
@@ -46,7 +53,7 @@ internal sealed class PackageReviewer(
             new PackageReport(manifest, sha256, PackageSigner.Of(package, records.TrustedKeys), difference),
             difference,
             grantReason,
-            RefuseOutdated(plugin) ?? RefuseUnconfined(records, manifest) ?? RefuseUnmet(manifest))
+            RefuseOutdated(plugin) ?? RefuseUnconfined(records, manifest, setting) ?? RefuseUnmet(manifest))
         {
             KernelWarning = after.Sandbox is null ? null : sandboxes.Kernel.Warning,
         };
@@ -55,7 +62,8 @@ internal sealed class PackageReviewer(
     /// <summary>Whether <see cref="Review"/> demands <c>--grant</c> for a rollback. Unlike that, it does not open the package.</summary>
     public bool RollbackNeedsGrant(PackageRecords records, string module, PluginManifest previous, StoredPackage current)
     {
-        var (before, after) = AsConfined(module, FindAccess(module, current), ModuleAccess.Of(previous));
+        var setting = OperatorSandbox.Of(module, env.Backend.Options);
+        var (before, after) = (Apply(setting, FindAccess(module, current)), Apply(setting, ModuleAccess.Of(previous)));
         return IsGuarded(records, before) && !AccessDifference.Between(before, after).Added.IsEmpty;
     }
 
@@ -63,22 +71,28 @@ internal sealed class PackageReviewer(
     private static bool IsGuarded(PackageRecords records, ModuleAccess? installed) =>
         records.RequiresSandbox || installed is not { Sandbox: null };
 
-    private (ModuleAccess? Before, ModuleAccess After) AsConfined(string module, ModuleAccess? before, ModuleAccess after) =>
-        OperatorSandbox.IsImposed(module, env.Backend.Options)
-            ? (before is null ? null : Confined(before), Confined(after))
-            : (before, after);
+    /// <summary>The access that a manifest has under the operator's option. A missing sandbox adds nothing to an imposed one.</summary>
+    [return: NotNullIfNotNull(nameof(access))]
+    private static ModuleAccess? Apply(OperatorSandbox setting, ModuleAccess? access) => access switch
+    {
+        not null when setting.IsOff => access with { Sandbox = null },
+        { Sandbox: null } when setting.IsImposed => access with { Sandbox = PluginSandbox.Strictest },
+        _ => access,
+    };
 
     private static CommandException? RefuseOutdated(Plugin plugin) => OutdatedCode.FindRefusal(plugin) is { } reason
         ? new CommandException(
             Errno.NotSupported, $"nothing was changed, and {plugin.Name} {plugin.Version} is refused, because {reason}")
         : null;
 
-    /// <summary>A manifest without a sandbox adds nothing to the one that the operator imposes.</summary>
-    private static ModuleAccess Confined(ModuleAccess access) => access with { Sandbox = access.Sandbox ?? PluginSandbox.Strictest };
-
     /// <summary>Why the package could read the manager's key; null if it cannot.</summary>
-    private string? FindExposure(ModuleAccess access, string sha256)
+    private string? FindExposure(string module, OperatorSandbox setting, ModuleAccess access, string sha256)
     {
+        if (setting.IsOff)
+        {
+            return $"would run without a sandbox, because the option {OperatorSandbox.KeyOf(module)} is 'off'";
+        }
+
         if (access.Sandbox is null)
         {
             return "would run without a sandbox, with all the rights of the manager";
@@ -103,14 +117,13 @@ internal sealed class PackageReviewer(
             : null;
     }
 
-    private CommandException? RefuseUnconfined(PackageRecords records, PluginManifest manifest)
+    private CommandException? RefuseUnconfined(PackageRecords records, PluginManifest manifest, OperatorSandbox setting)
     {
         if (!records.RequiresSandbox)
         {
             return null;
         }
 
-        var setting = OperatorSandbox.Of(manifest.Name, env.Backend.Options);
         var key = OperatorSandbox.KeyOf(manifest.Name);
         var sandbox = setting.ApplyTo(manifest.Sandbox);
         string? reason = null;

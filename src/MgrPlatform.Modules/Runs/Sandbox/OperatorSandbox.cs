@@ -39,15 +39,14 @@ public sealed record OperatorSandbox(string? Text)
     /// <summary>Any other value has no effect, because a module may have an option of this name itself.</summary>
     public bool IsIgnored => Text is not null && !IsOff && Grants is null && Problem is null;
 
+    /// <summary>The module never runs unconfined, whatever its manifest declares.</summary>
+    public bool IsImposed => Grants is not null || Problem is not null;
+
     public static string KeyOf(string module) => StoreKey.Of(module, OptionName);
 
     /// <param name="options">All options of modules, as the cluster has them.</param>
     public static OperatorSandbox Of(string module, IReadOnlyDictionary<string, string> options) =>
         Parse(options.GetValueOrDefault(KeyOf(module)));
-
-    /// <summary>The module never runs unconfined, whatever its manifest declares.</summary>
-    public static bool IsImposed(string module, IReadOnlyDictionary<string, string> options) =>
-        Of(module, options) is { Grants: not null } or { Problem: not null };
 
     public static OperatorSandbox Parse(string? stored)
     {
