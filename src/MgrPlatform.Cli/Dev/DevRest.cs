@@ -30,7 +30,7 @@ internal sealed record DevRest(string Address, string? Key)
             """{"prefix":"auth_key_create","key_name":"console"}""", RestTimeout, cancellationToken);
         var key = cluster.Directory.KeepConsoleKey(made.IsSuccess ? $"console:{made.OutputText.Trim()}" : null);
         terminal.Print($"module rest: listening on {address}");
-        terminal.Print($"console: {address}console/ (the certificate is from the cluster's own CA, so the browser shows a warning)");
+        terminal.Print($"console: {address}console/ (the browser shows a warning, because it does not know the certificate)");
         terminal.Print($"  log in with {key ?? "NAME:KEY, after 'mgrp ceph auth_key_create NAME'"}");
         return new DevRest(address, key);
     }
