@@ -47,12 +47,19 @@ def rows(context: Context, unpack: Step) -> list[Group]:
     return [group(context, project, unpack) for project in projects]
 
 
+def program_of(context: Context, project: str) -> str:
+    return f'{context.root}/artifacts/bin/{project}/release/{project}'
+
+
+def command_of(context: Context, project: str) -> list[str]:
+    return ['dotnet', 'test', f'{program_of(context, project)}.dll', '--settings', 'tests/tests.runsettings',
+            '--results-directory', f'{context.folder}/logs', '--blame-hang-timeout', f'{MINUTES - 5}m', '--blame-hang-dump-type', 'none']
+
+
 def group(context: Context, project: str, unpack: Step) -> Group:
     name = project.removeprefix('MgrPlatform.').removesuffix('.Tests')
-    program = f'{context.root}/artifacts/bin/{project}/release/{project}'
-    command = ['dotnet', 'test', f'{program}.dll', '--settings', 'tests/tests.runsettings', '--results-directory', f'{context.folder}/logs']
-    command += ['--blame-hang-timeout', f'{MINUTES - 5}m', '--blame-hang-dump-type', 'none']
-    whole = Step(f'tests/{name}', command, MINUTES, NEEDS, [unpack], is_dotnet_test=True)
+    program = program_of(context, project)
+    whole = Step(f'tests/{name}', command_of(context, project), MINUTES, NEEDS, [unpack], is_dotnet_test=True)
     if name in STANDALONE:
         whole = replace(whole, needs=['dotnet'], after=[])
 

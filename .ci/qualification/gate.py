@@ -13,6 +13,10 @@ CLASSES = {
     'Interop': ['Packaging', 'Monitors/MigrationTests', 'Manager/PackagedCephModulesTests'],
     'Simulation': ['ProgressTests', 'SeedTests'],
 }
+# The projects that have tests with the trait tier=gate. Those of Cli build modules, which needs NuGet.
+GATE_TIER = {'Cli': Uses.NETWORK, 'Conformance': Uses.LOOPBACK, 'Interop': Uses.LOOPBACK, 'Modules': Uses.LOOPBACK}
+LEAVE_FULL_TIER = ['env', *(f'--unset={name}' for name in ('MGRP_CHECK_TYPES', 'MGRP_SEED', 'MGRP_CHAOS_SEED', 'MGRP_FUZZ_SEED')),
+                   'MGRP_TESTS=ci']
 
 
 def rows(context: Context) -> list[Row]:
@@ -22,6 +26,8 @@ def rows(context: Context) -> list[Row]:
              is_early=True),
         *package_steps.build_and_check(context, unpack),
         ci_tier(context, unpack),
+        *(gate_tier(context, project, unpack) for project in GATE_TIER),
+        stored_data(unpack),
         *(classes(context, project, unpack) for project in CLASSES),
         *matrix_steps.rows(context, unpack),
         *upgrades(context, unpack),
@@ -48,9 +54,20 @@ def needs_of_modules(release: int) -> list[str]:
 
 def ci_tier(context: Context, unpack: Step) -> Step:
     """This includes lint, the stored samples of every format, and the replay of the newest release."""
-    full_tier = ['MGRP_TESTS', 'MGRP_CHECK_TYPES', 'MGRP_SEED', 'MGRP_CHAOS_SEED', 'MGRP_FUZZ_SEED']
-    command = ['env', *(f'--unset={name}' for name in full_tier), f'MGRP_PACKAGED={context.mgrp}', '.ci/run']
+    command = [*LEAVE_FULL_TIER, f'MGRP_PACKAGED={context.mgrp}', '.ci/run']
     return Step('ci', command, 60, ['dotnet', 'node', 'ci', 'ceph20'], [unpack], uses=Uses.MACHINE, is_early=True)
+
+
+def gate_tier(context: Context, project: str, unpack: Step) -> Step:
+    command = [*LEAVE_FULL_TIER, *dotnet_steps.command_of(context, f'MgrPlatform.{project}.Tests'), '--filter', 'tier=gate&matrix!=full']
+    return Step(f'gate-tier/{project}', command, dotnet_steps.MINUTES, dotnet_steps.NEEDS, [unpack, dotnet_steps.BUILD],
+                is_dotnet_test=True, uses=GATE_TIER[project])
+
+
+def stored_data(unpack: Step) -> Step:
+    """CI opens only the data of the newest release."""
+    command = ['.ci/suite', 'python', '.ci/releases/tests', '--class', 'test_stored_data.StoredDataTests']
+    return Step('stored-data', command, 20, ['dotnet', 'node', 'curl', 'jq'], [unpack], uses=Uses.NETWORK)
 
 
 def classes(context: Context, project: str, unpack: Step) -> Group:

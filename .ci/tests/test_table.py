@@ -66,6 +66,11 @@ class TableTests(unittest.TestCase):
                 sources = list(path.glob('*.cs')) or [path.with_suffix('.cs')]
                 self.assertTrue(any('"matrix' in source.read_text() for source in sources), name)
 
+    def test_the_gate_runs_every_project_with_tests_that_ci_leaves_to_it(self) -> None:
+        marked = [path for path in ROOT.glob('tests/*.Tests/**/*.cs') if '"tier", "gate"' in path.read_text(encoding='utf-8')]
+        projects = {path.relative_to(ROOT).parts[1] for path in marked}
+        self.assertEqual(projects, {f'MgrPlatform.{project}.Tests' for project in gate.GATE_TIER})
+
     def test_every_need_is_defined(self) -> None:
         lists = [dotnet_steps.NEEDS, *dotnet_steps.BY_METHOD.values(), *(step.needs for step in self.steps + self.gate)]
         self.assertEqual(set(), set().union(*lists) - set(NEEDS))

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Cli.Tests;
 
@@ -24,7 +25,7 @@ internal sealed record ToolRun(int ExitCode, string Output, string Error)
         info.Environment["PATH"] = $"{AppContext.BaseDirectory}:{info.Environment["PATH"]}"; // A plugin's tests start mgrp.
         info.Environment.Remove("CEPH_CONF"); // Never use the developer's real cluster.
         info.Environment.Remove("CEPH_ARGS");
-        using var process = Process.Start(info)!;
+        using var process = ProcessorAccount.Start(info);
         process.StandardInput.Close(); // "mgrp ceph" without a command reads commands from it.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         limit.CancelAfter(Limit);

@@ -7,6 +7,9 @@ namespace MgrPlatform.Conformance.Tests;
 [Trait("tier", "slow")]
 public sealed class OwnTests
 {
+    /// <summary>Each test of these suites starts a cluster.</summary>
+    private static readonly string[] InGate = ["plugin-sdk/examples/", "plugins/diagnose/"];
+
     public static TheoryData<string, string> Folders
     {
         get
@@ -26,12 +29,12 @@ public sealed class OwnTests
 
                     if (Files(folder, "test_*.py").Length > 0)
                     {
-                        folders.Add("python", Path.GetRelativePath(Repository.Root, folder));
+                        folders.Add(RowOf("python", folder));
                     }
 
                     if (Files(folder, "*.test.*js").Length + Files(folder, "*.test.ts").Length > 0)
                     {
-                        folders.Add("javascript", Path.GetRelativePath(Repository.Root, folder));
+                        folders.Add(RowOf("javascript", folder));
                     }
                 }
             }
@@ -70,6 +73,13 @@ public sealed class OwnTests
                 tests.Kill(entireProcessTree: true);
             }
         }
+    }
+
+    private static TheoryDataRow<string, string> RowOf(string language, string path)
+    {
+        var folder = Path.GetRelativePath(Repository.Root, path);
+        var row = new TheoryDataRow<string, string>(language, folder);
+        return InGate.Any(prefix => folder.StartsWith(prefix, StringComparison.Ordinal)) ? row.WithTrait("tier", "gate") : row;
     }
 
     /// <summary>The full tier stages all incidents of <c>diagnose</c>. <c>.ci/campaign</c> runs them by class instead.</summary>

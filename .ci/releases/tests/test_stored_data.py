@@ -1,4 +1,4 @@
-"""The mgrp in the variable MGRP opens the packages, the store and the recording of every release."""
+"""The mgrp in the variable MGRP opens the packages, the store and the recording of a release: all in the full tier, else the newest."""
 import json
 import os
 import shlex
@@ -34,15 +34,16 @@ def stored_keys(release: Path, module: str) -> dict[str, str]:
 @unittest.skipUnless(os.environ.get('MGRP'), 'set MGRP to the mgrp to test')
 @unittest.skipUnless(shutil.which('curl') and shutil.which('jq'), 'needs curl and jq')
 class StoredDataTests(unittest.TestCase):
-    def test_the_data_of_every_release_opens(self) -> None:
+    def test_the_data_of_each_release_opens(self) -> None:
         self.assertEqual('0.6.0', folders()[0].name)
+        releases = folders() if os.environ.get('MGRP_TESTS') == 'full' else folders()[-1:]
         mgrp = Path(os.environ['MGRP'])
         with tempfile.TemporaryDirectory(prefix='mgrp-packages-') as folder, ThreadPoolExecutor(max_workers=2) as pool:
             author = cluster.Cluster(mgrp, Path(folder))
             author.copy_sources()
             for module in MODULES:
                 author.require(f'sed -i s/1.0.0/2.0.0/ sources/{module}/plugin.json; mgrp module pack --no-check sources/{module}')
-            checks = {release.name: pool.submit(self.check_release, mgrp, release, author.folder) for release in folders()}
+            checks = {release.name: pool.submit(self.check_release, mgrp, release, author.folder) for release in releases}
             for version, check in checks.items():
                 with self.subTest(version):
                     check.result()

@@ -12,7 +12,7 @@ namespace MgrPlatform.Cli.Tests.Conditions;
 /// Provokes a message, runs the command that it suggests, and checks that the problem is gone. <see cref="ModuleConditionTests"/> does
 /// that for a module that does not run. <c>tests/remedies.md</c> lists all remedies and their tests.
 /// </summary>
-[Trait("tier", "slow")]
+[Trait("tier", "gate")]
 [Collection(TestCollections.DevClusters)]
 public sealed partial class RemedyTests(ModuleHosts hosts) : IClassFixture<ModuleHosts>
 {

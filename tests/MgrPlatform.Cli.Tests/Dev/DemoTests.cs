@@ -25,7 +25,7 @@ public sealed class DemoTests : IDisposable
     }
 
     [Fact]
-    [Trait("tier", "slow")]
+    [Trait("tier", "gate")]
     public async Task The_tour_works_in_a_long_directory_and_a_restart_keeps_an_edited_module()
     {
         var directory = Path.Combine(_folder, "größer als", new string('x', 110));

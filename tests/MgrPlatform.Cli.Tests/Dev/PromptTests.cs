@@ -1,6 +1,6 @@
 namespace MgrPlatform.Cli.Tests.Dev;
 
-[Trait("tier", "slow")]
+[Trait("tier", "gate")]
 [Collection(TestCollections.DevClusters)]
 public sealed class PromptTests : IDisposable
 {

@@ -17,6 +17,7 @@ public sealed class ManualTests
     public Task The_installation_page_puts_mgrp_in_the_PATH() => FollowAsync("docs/start/install.md", isInstalled: false);
 
     [Fact]
+    [Trait("tier", "gate")]
     public Task Two_teams_use_the_API_of_the_tutorial_as_it_shows() => FollowApiTutorialAsync("dotnet");
 
     [Theory]

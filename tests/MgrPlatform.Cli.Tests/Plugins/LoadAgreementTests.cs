@@ -9,7 +9,7 @@ using static MgrPlatform.Cli.Tests.Plugins.LoadCase;
 namespace MgrPlatform.Cli.Tests.Plugins;
 
 /// <summary>Takes each <see cref="LoadCase"/> through check, run, dev, the test cluster, pack and install.</summary>
-[Trait("tier", "slow")]
+[Trait("tier", "gate")]
 [Collection(TestCollections.DevClusters)]
 public sealed class LoadAgreementTests(LoadAgreementTests.Target target) : IClassFixture<LoadAgreementTests.Target>, IDisposable
 {

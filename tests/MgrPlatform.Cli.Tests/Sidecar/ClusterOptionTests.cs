@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Tests.Sidecar;
 
-[Trait("tier", "slow")]
+[Trait("tier", "gate")]
 public sealed class ClusterOptionTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mgrp-");

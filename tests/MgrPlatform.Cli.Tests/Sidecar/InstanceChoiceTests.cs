@@ -7,7 +7,7 @@ using Run = MgrPlatform.TestKit.Processes.ToolRun;
 
 namespace MgrPlatform.Cli.Tests.Sidecar;
 
-[Trait("tier", "slow")]
+[Trait("tier", "gate")]
 public sealed class InstanceChoiceTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mgrp-");

@@ -8,6 +8,7 @@ namespace MgrPlatform.Interop.Tests.Manager;
 public sealed class TransitionTests
 {
     [Fact]
+    [Trait("tier", "gate")]
     public async Task A_short_history_loses_no_setting_or_job()
     {
         // The cluster is a dev cluster, but the program uses Ceph's Python bindings.

@@ -7,6 +7,7 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 public sealed class ThrasherTests
 {
     [Fact]
+    [Trait("tier", "gate")]
     public async Task A_short_history_loses_no_write()
     {
         ClusterFixture.Need(CephRelease.Pacific);

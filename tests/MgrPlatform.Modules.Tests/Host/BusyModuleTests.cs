@@ -109,7 +109,7 @@ public sealed class BusyModuleTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [Trait("tier", "slow")]
+    [Trait("tier", "gate")]
     [InlineData("python", true)]
     [InlineData("python", false)]
     [InlineData("node", true)]
@@ -131,7 +131,7 @@ public sealed class BusyModuleTests
     }
 
     [Theory]
-    [Trait("tier", "slow")]
+    [Trait("tier", "gate")]
     [InlineData("python", 10_000)]
     [InlineData("node", 10_000)]
     [InlineData("jint", 2500)]

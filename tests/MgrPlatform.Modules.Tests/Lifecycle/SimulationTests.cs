@@ -61,6 +61,7 @@ public sealed class SimulationTests
     }
 
     [Theory]
+    [Trait("tier", "gate")]
     [InlineData("1", "1", "--trace")]
     [InlineData("1", "4", "--data", "--trace")]
     public async Task A_seed_repeats_exactly(params string[] arguments) =>
