@@ -43,7 +43,7 @@ machine() {
   for project in src/MgrPlatform.*.Native; do restore "$1" "$project" -p:RuntimeIdentifier="${rid[$1]}"; done
   # The application host of another architecture is already among the restored packages.
   [ "$1" != "$(dpkg --print-architecture)" ] || sets+=("$work/host")
-  [ ! -d "$(sysroot "$1")" ] || sqlite=(--conda "$(sysroot "$1")/libsqlite.json" --without SourceGear.sqlite3)
+  [ ! -d "$(sysroot "$1")" ] || sqlite=(--conda "$(sysroot "$1")/libsqlite.json" --without SQLite)
   local assets
   mapfile -t assets < <(find "${sets[@]}" -name project.assets.json)
   notice "$1" --nuget "${assets[@]}" --bundle "$sucrase" "$console" "${sqlite[@]}"

@@ -31,7 +31,7 @@ components() {
   find . \( -name node_modules -o -name site-packages \) -exec ls {} \;
   if contains mgrp-native; then echo 'Microsoft.NETCore.App.Runtime.NativeAOT.[^ ]+'; fi
   if contains mgrp-shared; then echo 'Microsoft.NETCore.App.Host.[^ ]+'; fi
-  if contains libe_sqlite3.so; then echo '(libsqlite|SourceGear.sqlite3)'; fi
+  if contains libe_sqlite3.so; then echo '(libsqlite|SQLite)'; fi
   if contains console.js; then printf '%s\n' preact uplot; fi
   if contains sucrase.js; then printf '%s\n' sucrase @jridgewell/gen-mapping; fi
 }
