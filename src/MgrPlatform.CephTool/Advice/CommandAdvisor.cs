@@ -242,7 +242,7 @@ internal sealed class CommandAdvisor(CephArguments arguments, CommandTable table
 
     private CommandAdvice NeedsHost(string subject, string prefix) => Certain(
     [
-        $"'{subject}' needs an mgrp manager, and this cluster has none.",
+        $"'{subject}' needs an active mgrp manager. If one is a standby, repeat 'ceph mgr fail' until it is active.",
         "A sidecar runs modules next to ceph-mgr. Start one, and send it the command from a second terminal:",
         $"  mgrp {ShellWords.Join(["sidecar", .. arguments.ClusterOptions(), "--dir", NewSidecar])}",
         .. ProgramCommands.Advisers.Contains(Words[0]) ? [EnableLine(NewSidecar)] : Array.Empty<string>(),

@@ -228,12 +228,6 @@ internal static class CheckCommand
             }
         }
 
-        if (result.Declarations.MigratesStore && plugin.Manifest is null or { StoreVersion: 1 })
-        {
-            // Only a note, because a module that is older than the step may have an unrelated method of that name.
-            output.WriteLine($"  note     the migration step never runs, because {PluginManifest.FileName} has no store_version above 1");
-        }
-
         foreach (var name in plugin.Capabilities.Documents.Intersect(DocumentNames.OnlyInManager))
         {
             output.WriteLine($"  note     only a manager has '{name}'; in a sidecar and in 'mgrp run', reading it fails with EOPNOTSUPP");
@@ -298,7 +292,7 @@ internal static class CheckCommand
         }
         else if (plugin.Manifest.IsConfinedByDefault)
         {
-            output.WriteLine("  sandbox  the default (mgrp 0.10.0 has none): no network, no programs, and only its own files");
+            output.WriteLine("  sandbox  the default: no network, no programs, and only its own files");
         }
 
         foreach (var grant in plugin.Manifest?.Sandbox?.Grants() ?? [])

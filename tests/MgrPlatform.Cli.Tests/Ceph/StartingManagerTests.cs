@@ -13,7 +13,7 @@ public sealed class StartingManagerTests
 {
     [Theory]
     [InlineData("MgrPlatform 0.9.0", "The mgrp manager mgr.x is active, but has not finished starting.")]
-    [InlineData("618f440892089921c3e944a991122ddc44e60516", "'module ls' needs an mgrp manager, and this cluster has none.")]
+    [InlineData("618f440892089921c3e944a991122ddc44e60516", "'module ls' needs an active mgrp manager. If one is a standby")]
     public async Task A_command_that_the_monitors_do_not_list_yet_is_explained_by_the_active_manager(string build, string expected)
     {
         var advisor = new CommandAdvisor(CephArguments.Parse(["module", "ls"]), CommandTable.Empty);

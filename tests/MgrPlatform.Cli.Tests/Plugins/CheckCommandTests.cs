@@ -59,7 +59,7 @@ public sealed class CheckCommandTests
         Assert.Contains("  ran      command hello\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("  skipped  route GET /osds/{id}: it needs arguments\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("notify   osd_map", run.Output, StringComparison.Ordinal);
-        Assert.Contains("  note     the migration step never runs", run.Output, StringComparison.Ordinal);
+        Assert.Contains("warning: the migration step never runs", run.Error, StringComparison.Ordinal);
         Assert.Contains("warning: the command 'hello find' has the argument 'name'", run.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("'pool'", run.Error, StringComparison.Ordinal);
     }
@@ -128,6 +128,18 @@ public sealed class CheckCommandTests
 
         Assert.NotEqual(0, run.ExitCode);
         Assert.Contains("'site-packages/zq-1.0.dist-info/WHEEL' needs Python 3.99 or later", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Python_code_with_the_manifest_of_a_dotnet_module_gets_the_advice_to_correct_the_language()
+    {
+        var manifest = await File.ReadAllTextAsync(ManifestFile, TestContext.Current.CancellationToken);
+        manifest = manifest.Replace("\"python\"", "\"dotnet\"", StringComparison.Ordinal);
+        await File.WriteAllTextAsync(ManifestFile, manifest, TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.Contains("correct 'language'", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -32,7 +32,8 @@ internal static class ModuleDiscovery
                 $"{name} was loaded with its own copy of MgrPlatform.PluginSdk.dll; "
                     + "delete that file from the plugin's folder (in the project: Private=\"false\" on the reference)."),
             [] => throw new ModuleCallException(
-                -ErrorCode.Invalid, $"{name} has no module: derive one public class from MgrPlatform.PluginSdk.MgrModule."),
+                -ErrorCode.Invalid,
+                $"{name} has no module: derive one class from MgrPlatform.PluginSdk.MgrModule, and declare it as 'public'."),
             _ => throw new ModuleCallException(
                 -ErrorCode.Invalid,
                 $"{name} has {modules.Count} modules ({string.Join(", ", modules.Select(static type => type.Name))}); "

@@ -28,8 +28,9 @@ internal sealed class MisplacedAttributes
         _hostsControllers = metadata.References.Any(static name => name.StartsWith(MvcSetup, StringComparison.Ordinal));
     }
 
-    /// <returns>A message for each.</returns>
-    public IEnumerable<string> Find() => _reader.TypeDefinitions.SelectMany(type => FindHandlers(type).Concat(FindOptions(type)));
+    /// <returns>A message for each. Without a module class there are none, because they would hide that cause.</returns>
+    public IEnumerable<string> Find() =>
+        _modules is [] ? [] : _reader.TypeDefinitions.SelectMany(type => FindHandlers(type).Concat(FindOptions(type)));
 
     private static bool IsOfSdk(string attribute) => attribute.StartsWith(ModuleMetadata.SdkPrefix, StringComparison.Ordinal);
 

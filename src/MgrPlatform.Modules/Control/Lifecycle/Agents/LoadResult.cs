@@ -93,10 +93,19 @@ public sealed record LoadResult(string? Problem)
         var errors = plugin.IsCephPlugin ? declarations.Misspellings : declarations.Warnings;
         var metrics = declarations.Items.Where(static entry => entry.Section == "metrics").Select(static entry => entry.Item.Name);
         var unknownMetrics = problem is null ? PageRules.FindUnknownMetrics(plugin.Manifest?.Pages ?? [], metrics) : [];
+
+        // Only a note, because a module that is older than the step may have an unrelated method of that name.
+        string[] unusedStep = declarations.MigratesStore && plugin.Manifest is null or { StoreVersion: 1 }
+            ? [$"the migration step never runs, because {PluginManifest.FileName} has no store_version above 1"]
+            : [];
         return new LoadResult(problem is "" ? "it reports that it cannot run, and gives no reason" : problem)
         {
             Errors = [.. inspected.Errors, .. errors, .. refusals, .. unknownMetrics],
-            Notes = [.. inspected.Notes, .. declarations.Warnings.Except(errors), .. declarations.Notes, .. declarations.CompilerWarnings],
+            Notes =
+            [
+                .. inspected.Notes, .. declarations.Warnings.Except(errors), .. declarations.Notes, .. declarations.CompilerWarnings,
+                .. unusedStep,
+            ],
             HasRefusedCommands = refusals.Length > 0,
             Declarations = declarations,
         };

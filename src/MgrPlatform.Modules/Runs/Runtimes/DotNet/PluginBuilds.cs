@@ -59,9 +59,13 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
             ? path
             : throw new RunnerStartException(
                 $"there is no {assembly} in {(FindUnbuiltProject(plugin) is { } project ? $"the output of {project}" : plugin.Folder)}; "
-                    + $"the assembly must be named like the plugin, or 'entry' must name it in {PluginManifest.FileName}",
+                    + $"the assembly must be named like the plugin, or 'entry' must name it in {PluginManifest.FileName}"
+                    + (IsInOtherLanguage(plugin) ? "; for code in Python or JavaScript, correct 'language' there" : ""),
                 isPermanent: true);
     }
+
+    private static bool IsInOtherLanguage(Plugin plugin) =>
+        File.Exists(Path.Combine(plugin.Folder, "module.py")) || Directory.EnumerateFiles(plugin.Folder, "index.*s").Any();
 
     private static string CopyOf(string copies, int run) => Path.Combine(copies, $"{Environment.ProcessId}-{run}");
 
