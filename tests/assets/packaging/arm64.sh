@@ -32,8 +32,10 @@ start_ceph() {
   ip tuntap add guest mode tap
   ip address add 192.0.2.1/24 dev guest
   ip link set guest up
-  # The guest's clock runs much slower than this machine's.
-  CLUSTER_IP=192.0.2.1 NO_MGR=1 NO_MDS=1 GLOBAL_LINES=$'mon_mgr_beacon_grace = 3600\nmon_session_timeout = 3600' \
+  # The guest's clock runs much slower than this machine's. With a grace above the uptime, ceph-mon fails every manager.
+  local grace
+  grace=$(cut -d . -f 1 /proc/uptime)
+  CLUSTER_IP=192.0.2.1 NO_MGR=1 NO_MDS=1 GLOBAL_LINES="mon_mgr_beacon_grace = $grace"$'\nmon_session_timeout = 3600' \
     "$here/../ceph/real-cluster.sh" up cluster 3300 2
   ceph osd pool create risky 8
   ceph osd pool set risky min_size 1
