@@ -21,9 +21,8 @@ turn() {
   ceph config set osd osd_max_backfills "$turns"
   all_write 100
 }
-# run_manager PROGRAM NAME: starts or restarts a manager.
+# run_manager PROGRAM NAME: starts a manager.
 run_manager() {
-  [ ! -e "mgr.$2.pid" ] || stop "mgr.$2"
   manager_key "$2"
   "$1" mgr run --id "$2" -c "$CEPH_CONF" -k "mgr.$2/keyring" --state "$work/mgr.$2/state" >> "mgr.$2.out" 2>&1 &
   echo $! > "mgr.$2.pid"
@@ -76,11 +75,13 @@ step "the old release rejoins, because the store format is the same"
 turn "$old" c
 turn "$mgrp" c
 
-# The standby is first. When the active manager is restarted, that one takes over.
+# The standby is first. It must take over before the other one starts again, which would otherwise stay active.
 version=$("$mgrp" --version | cut -d ' ' -f 2)
 active y
 for name in z y; do
   step "mgr.$name to $version"
+  stop mgr.$name
+  [ $name = z ] || active z
   run_manager "$mgrp" $name
   soon says "\"mgrp_version\": \"$version" ceph mgr metadata $name
   soon says "standbys: $name" ceph -s
