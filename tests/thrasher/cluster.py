@@ -64,7 +64,10 @@ class Cluster:
     def __enter__(self) -> "Cluster":
         self.folder = Path(tempfile.mkdtemp(prefix="thrash-", dir=_memory_folder() if self.prefers_memory else None))
         self.conf = self.folder / "ceph.conf"
-        self.environment = {**os.environ, "CEPH_CONF": str(self.conf), "PATH": f"{self.folder}/bin:/usr/bin:{os.environ['PATH']}"}
+        # Only Debian's Python has Ceph's bindings. All of /usr/bin in front would also select its old Node.js.
+        (self.folder / "bin").mkdir()
+        (self.folder / "bin/python3").symlink_to("/usr/bin/python3")
+        self.environment = {**os.environ, "CEPH_CONF": str(self.conf), "PATH": f"{self.folder}/bin:{os.environ['PATH']}"}
         self.daemons = Daemons(self.folder, self.environment, self._launcher)
         guard = subprocess.Popen([_SCRIPT, "guard", self.folder, str(os.getpid())], start_new_session=True,
                                  stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)

@@ -124,7 +124,9 @@ class Rest(Server):
         files = [str(hosts.cluster.folder / name) for name in ("first.pem", "second.pem")]
         for file in files:
             Path(file).write_text(pem)
-        self.samples = {"crt_file": files, "key_file": files, "allowed_hosts": ["a.example", "b.example"]}
+        names = ["a.example", "b.example"]
+        self.samples = {"crt_file": files, "key_file": files, "allowed_hosts": names, "server_names": names,
+                        "public_url": [f"https://{name}/" for name in names]}
         return [
             *super()._own_settings(),
             self._switch("API key", "auth_key_create", "auth_key_delete", lambda: "ops" in hosts.query("auth_key_list"), key_name="ops"),
