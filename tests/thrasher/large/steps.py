@@ -74,6 +74,7 @@ def prepare_cases(session: Session) -> dict[str, str]:
 
 def run_case(session: Session, case: cases.Case, values: dict[str, str]) -> Reply:
     request = session.request(case.command.format(**values), inputs.named(case.input))
+    pattern = case.pattern.replace("{callers}", str(session.site.size.callers))
     reply = Reply()
 
     def find_problem() -> Optional[str]:
@@ -81,8 +82,8 @@ def run_case(session: Session, case: cases.Case, values: dict[str, str]) -> Repl
         code, output, message = reply = session.send(request)
         if not case.accepts(code):
             return f"returned {code} instead of {case.outcome if case.outcome.isupper() else 0}: {message}"
-        if not any(re.search(case.pattern.encode(), text) for text in (output, message.encode())):
-            return f"the reply does not match /{case.pattern}/: {output[:200]!r} {message}"
+        if not any(re.search(pattern.encode(), text) for text in (output, message.encode())):
+            return f"the reply does not match /{pattern}/: {output[:200]!r} {message}"
         return None
 
     if case.outcome == "until" and poll(lambda: not find_problem(), timeout=60, interval=0.1):
