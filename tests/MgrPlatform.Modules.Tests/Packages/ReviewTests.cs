@@ -118,6 +118,23 @@ public sealed class ReviewTests
     }
 
     [Fact]
+    public async Task Module_info_reports_that_a_rollback_needs_grant_once_the_sandbox_is_no_longer_off()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.Test.Backend.SetOptionAsync("mgr/hello/sandbox", "off", Token);
+        await host.AskAsync("module install", host.Package("1.0.0", fields: Narrow));
+        await host.AskAsync("module upgrade hello", host.Package("2.0.0", fields: """ "sandbox": {} """));
+        Assert.Equal("[]", await ReadNeedsAsync());
+
+        await host.Test.Backend.SetOptionAsync("mgr/hello/sandbox", null, Token);
+
+        Assert.Contains("grant", await ReadNeedsAsync(), StringComparison.Ordinal);
+
+        async Task<string> ReadNeedsAsync() =>
+            JsonNode.Parse(await host.AskAsync("module info hello --format json"))!["package"]!["rollback_needs"]!.ToJsonString();
+    }
+
+    [Fact]
     public async Task An_upgrade_that_removes_an_imposed_sandbox_needs_grant()
     {
         await using var host = await PackageHost.StartAsync();

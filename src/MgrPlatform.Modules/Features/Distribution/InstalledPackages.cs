@@ -76,8 +76,8 @@ internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache,
     private Rollback? FindRollback(string module, StoredPackage current, StoredPackage previous)
     {
         var records = new PackageRecords(env.Backend.Store);
-        var isImposed = OperatorSandbox.Of(module, env.Backend.Options).IsImposed;
-        var inputs = $"{current.Sha256} {previous.Sha256} {records.RequiresSandbox} {isImposed}";
+        var sandbox = OperatorSandbox.Of(module, env.Backend.Options);
+        var inputs = $"{current.Sha256} {previous.Sha256} {records.RequiresSandbox} {sandbox.IsImposed} {sandbox.IsOff}";
         if (_rollbacks.TryGetValue(module, out var known) && known.Inputs == inputs)
         {
             return known;
