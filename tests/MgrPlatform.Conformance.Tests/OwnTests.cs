@@ -7,7 +7,7 @@ namespace MgrPlatform.Conformance.Tests;
 [Trait("tier", "slow")]
 public sealed class OwnTests
 {
-    /// <summary>Each test of these suites starts a cluster.</summary>
+    /// <summary>These suites are slow, because they start clusters.</summary>
     private static readonly string[] InGate = ["plugin-sdk/examples/", "plugins/diagnose/"];
 
     public static TheoryData<string, string> Folders
