@@ -13,6 +13,8 @@ state() {
 }
 
 MONS=3 NO_MGR=1 cluster $((32600 + RANDOM % 20 * 6)) 1
+# The import refuses a store while the PGs of the new pools are being created.
+soon says 'can be imported' "$mgrp" mon import --check -c ceph.conf
 ceph config set osd osd_max_backfills 3
 epoch=$(ceph osd dump | sed -n 's/^epoch //p')
 state > cluster.state
