@@ -212,6 +212,23 @@ public sealed class KeptPortTests
     }
 
     [Fact]
+    public async Task The_backlog_is_restored_if_the_host_never_saw_the_server_hold_its_socket()
+    {
+        await using var test = await StartAsync();
+        var port = await TakeAsync(test, 0);
+        var full = await EvaluateAsync(test, "backlog()");
+
+        // /proc does not show a descriptor in transit, so the request for another port finds the first one unused.
+        await EvaluateAsync(test, "held.extend(send_away()), held[0].close(), take('127.0.0.2', 0)");
+        await EvaluateAsync(test, "held.append(socket.socket(fileno=socket.recv_fds(held[2], 1, 1)[1][0]))");
+        Assert.Equal("5", await EvaluateAsync(test, "held[-1].listen(5) or backlog()"));
+        await EvaluateAsync(test, "held.pop().close()");
+        await TakeAsync(test, port);
+
+        Assert.Equal(full, await EvaluateAsync(test, "backlog()"));
+    }
+
+    [Fact]
     public async Task A_request_that_cannot_be_met_gets_its_errno_and_reason()
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);

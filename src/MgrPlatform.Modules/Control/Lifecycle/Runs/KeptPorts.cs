@@ -159,13 +159,16 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
         if (isUsed)
         {
             entry.UnusedSince = null;
+            return;
         }
-        else if (!entry.IsUnused)
+
+        // A socket that was in transit at the last check already counts as unused, although a server may have had it since.
+        entry.Socket.RestoreBacklog();
+        if (!entry.IsUnused)
         {
             entry.UnusedSince = env.Clock();
             entry.ShortDeadline = entry.Run!.Changes.Phase < RunPhase.Draining ? env.Clock() + ShortWait : null;
             entry.Delivery ??= entry.Runner!.Begin("ping", static _ => { }).Reply;
-            entry.Socket.RestoreBacklog();
         }
     }
 
