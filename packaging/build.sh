@@ -92,6 +92,7 @@ tree() {
   cp "$work/Cli-$1/mgrp" "$work/Host-$1/mgrp-native" "$2"
   for name in mgrp-mon mgrp-check; do ln -s mgrp-native "$2/$name"; done
   cp "$work/Script-$1/mgrp-js" "$2/sdk/jint"
+  [ "$1" != amd64 ] || quietly packaging/check_tail_calls.py "$2"/{mgrp,mgrp-native,sdk/jint/mgrp-js}
   net build packaging/Runtime.proj -t:LayOut -p:Machine="${rid[$1]}" -p:Folder="$2/runtime"
   cp -r "$work/index" LICENSE "$work/notices/$1/NOTICE" "$2"
   cp -r "$work/doc" "$2"
