@@ -47,6 +47,9 @@ public sealed class ReplayModule(Drive drive) : MgrModule
     [ModuleCommand("replay_cs echo", Permission = "r")]
     public string Echo(int count, string[] words, bool loud = false) => JsonSerializer.Serialize<object[]>([count, words, loud]) + "\n";
 
+    [ModuleCommand("replay_cs caller", Permission = "r")]
+    public string ShowCaller(CommandContext context) => context.Caller + "\n";
+
     [ModuleCommand("replay_cs fail", Permission = "r")]
     public void Fail() => throw new CommandException(ErrorCode.NotFound, "no such tape");
 
@@ -142,6 +145,14 @@ public sealed class ReplayModule(Drive drive) : MgrModule
 
     [ModuleRoute("POST", "/tapes")]
     public RouteResponse AddTape(RouteRequest request) => new(201, new object[] { request.Caller, request.ReadJson<Tape>() });
+
+    [ModuleRoute("POST", "/loans/{count}", Permission = "admin")]
+    public Task<int> LendAsync([Range(1, int.MaxValue)] int count, CancellationToken ct) => Host.Store.TransactAsync(async store =>
+    {
+        var lent = store.GetJson<int>("lent") + count;
+        await store.SetJsonAsync("lent", lent, ct);
+        return lent <= 5 ? lent : throw new CommandException(ErrorCode.Busy, "too few tapes");
+    }, ct);
 
     [ModuleRoute("POST", "/send")]
     public async Task<RouteResponse> SendAsync(RouteRequest request, CancellationToken ct)

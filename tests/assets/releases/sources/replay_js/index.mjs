@@ -29,6 +29,7 @@ export default defineModule({
       perm: 'r',
       handler: ({ count, words, loud }) => `${JSON.stringify([count, words, loud])}\n`,
     },
+    'replay_js caller': { perm: 'r', handler: (args, mgr, call) => `${call.caller}\n` },
     'replay_js fail': {
       perm: 'r',
       handler() {
@@ -82,6 +83,16 @@ export default defineModule({
     },
     'POST /remote': { handler: (request, mgr) => mgr.remote('replay_cs', 'describe', [request.json()]) },
     'POST /tapes': { handler: (request) => new RouteResponse([request.caller, request.json()], { status: 201 }) },
+    'POST /loans/{count}': {
+      perm: 'admin',
+      schema: { params: { properties: { count: { type: 'integer', minimum: 1 } } } },
+      handler: ({ params }, mgr) => mgr.store.transaction(async (store) => {
+        const lent = Number(store.get('lent') ?? 0) + Number(params.count);
+        await store.set('lent', String(lent));
+        if (lent > 5) throw new CommandError('EBUSY', 'too few tapes');
+        return lent;
+      }),
+    },
     'POST /send': {
       async handler(request, mgr) {
         const { retval } = await mgr.sendCommand(request.json());

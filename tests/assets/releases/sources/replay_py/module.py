@@ -1,11 +1,12 @@
 """Uses the main parts of the Python SDK. replay_js and replay_cs have the same commands and routes."""
 import errno
 import json
-from typing import Any, List, Optional
+from typing import Annotated, Any, List, Optional
 
 import mgrp
 from mgr_module import CLIReadCommand, CLIWriteCommand, HandleCommandResult, MgrModule, NotifyType, Option
-from mgrp import Column, Counter, Finding, Findings, Job, JobStep, Request, Response, Table, route
+from mgrp import Column, Counter, Field, Finding, Findings, Job, JobStep, Request, Response, Table, route
+from object_format import ErrorResponse
 
 
 class Module(MgrModule):
@@ -41,6 +42,10 @@ class Module(MgrModule):
     @CLIReadCommand("replay_py echo")
     def echo(self, count: int, words: List[str], loud: bool = False) -> HandleCommandResult:
         return HandleCommandResult(stdout=json.dumps([count, words, loud]) + "\n")
+
+    @CLIReadCommand("replay_py caller")
+    def show_caller(self) -> HandleCommandResult:
+        return HandleCommandResult(stdout=mgrp.command_caller() + "\n")
 
     @CLIReadCommand("replay_py fail")
     def fail(self) -> HandleCommandResult:
@@ -113,6 +118,17 @@ class Module(MgrModule):
     @route("POST", "/tapes")
     def add_tape(self, request: Request) -> Response:
         return Response(status=201, json=[request.caller, request.json()])
+
+    @route("POST", "/loans/{count}", perm="admin")
+    def lend(self, count: Annotated[int, Field(minimum=1)]) -> int:
+        def add(store: mgrp.Transaction) -> int:
+            lent = int(store.get_store("lent") or 0) + count
+            store.set_store("lent", str(lent))
+            if lent > 5:
+                raise ErrorResponse("too few tapes", -errno.EBUSY)
+            return lent
+
+        return mgrp.transaction(add)
 
     @route("POST", "/send")
     def send(self, request: Request) -> Response:
