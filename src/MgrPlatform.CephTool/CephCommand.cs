@@ -12,15 +12,13 @@ namespace MgrPlatform.CephTool;
 /// </summary>
 public static class CephCommand
 {
-    /// <param name="templates">Renders Handlebars templates; null if the command line cannot contain one.</param>
-    public static Task<int> RunAsync(string[] args, TemplateRenderer? templates, CancellationToken cancellationToken) =>
-        ParseAndRunAsync(args, parsed => parsed with { Templates = templates }, cancellationToken);
+    public static Task<int> RunAsync(string[] args, CancellationToken cancellationToken) =>
+        ParseAndRunAsync(args, static parsed => parsed, cancellationToken);
 
     /// <summary>The process continues after this command, so it closes its connection.</summary>
     /// <param name="input">What was typed for <c>-i -</c>; null to read standard input.</param>
-    public static Task<int> RunAtPromptAsync(
-        string[] args, byte[]? input, TemplateRenderer templates, CancellationToken cancellationToken) =>
-        ParseAndRunAsync(args, parsed => parsed with { Templates = templates, IsAtPrompt = true, TypedInput = input }, cancellationToken);
+    public static Task<int> RunAtPromptAsync(string[] args, byte[]? input, CancellationToken cancellationToken) =>
+        ParseAndRunAsync(args, parsed => parsed with { IsAtPrompt = true, TypedInput = input }, cancellationToken);
 
     private static async Task<int> ParseAndRunAsync(
         string[] args, Func<CephArguments, CephArguments> complete, CancellationToken cancellationToken)
@@ -63,7 +61,7 @@ public static class CephCommand
         }
 
         arguments = arguments.WithFormatFor(isTerminal: !Console.IsOutputRedirected);
-        _ = ReplyFormat.Parse(arguments.Format, arguments.Templates); // Report an invalid format before connecting to the cluster.
+        _ = ReplyFormat.Parse(arguments.Format); // Report an invalid format before connecting to the cluster.
         var choice = ClusterChoice.Make(arguments, Console.Error);
         if (choice.Connection is { } connection)
         {
@@ -94,7 +92,7 @@ public static class CephCommand
             throw new CommandLineException("ceph: the cluster log is not available on an admin socket; use -c with a ceph.conf");
         }
 
-        var format = ReplyFormat.Parse(arguments.Format, arguments.Templates);
+        var format = ReplyFormat.Parse(arguments.Format);
         var commands = await connection.DescribeAsync(cancellationToken);
         if (arguments.Help)
         {

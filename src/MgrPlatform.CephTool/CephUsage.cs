@@ -26,8 +26,7 @@ internal static class CephUsage
           --NAME <value>           Any other ceph.conf option, such as --keyfile or --rados-mon-op-timeout
           --dir <dir>              Use the dev cluster or the sidecar in this directory
           --admin-daemon <path>    Send the command to this admin socket; also --admin-socket
-          -f, --format <format>    json, json-pretty, yaml, xml, xml-pretty, plain, scriban=TEXT|@FILE
-                                   or template=TEXT|@FILE (Handlebars)
+          -f, --format <format>    json, json-pretty, yaml, xml, xml-pretty, plain or scriban=TEXT|@FILE
           -i, --in-file <file>     Send this file as the command's input; - for stdin
           -o, --out-file <file>    Write the output to this file; - for stdout
           --setuser <user>         Make this user the owner of the output file; also --setgroup

@@ -5,19 +5,13 @@ namespace MgrPlatform.CephTool;
 /// <summary>The executables next to a published <c>mgrp</c>, which run the subcommands that the launcher does not.</summary>
 public static class SiblingProgram
 {
-    public const string Host = "mgrp-host";
     private const string Native = "mgrp-native";
 
     /// <summary>A link to <see cref="Native"/>, so that <c>ps</c> and <c>pgrep</c> can distinguish a monitor from a manager.</summary>
     private const string Monitor = "mgrp-mon";
 
     /// <summary>The executable that runs a command line, as <see cref="ProgramName.AsSubcommand"/> returns it.</summary>
-    public static string For(string[] args) => args switch
-    {
-        [ProgramName.Tool, ..] => Host, // It uses Handlebars. The launcher runs other ceph commands itself.
-        ["mon", "run", ..] or [ProgramName.Monitor, ..] => Monitor,
-        _ => Native,
-    };
+    public static string For(string[] args) => args is ["mon", "run", ..] or [ProgramName.Monitor, ..] ? Monitor : Native;
 
     /// <summary>Replaces this process with the executable, which keeps the PID, the terminal and the open files.</summary>
     /// <returns>An exit code, only if the executable cannot be started.</returns>

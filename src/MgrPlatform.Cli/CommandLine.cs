@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Completion;
@@ -30,10 +29,9 @@ internal static class CommandLine
         _ when ProgramName.AsksCephsVersion(args) => CephVersion.PrintOfClusterAsync(null, token),
 
         // These parse their own arguments and must start quickly, so the subcommand parser is not loaded.
-        ["ceph", .. var words] => CephCommand.RunAsync(words, TemplateReply.Render, token),
+        ["ceph", .. var words] => CephCommand.RunAsync(words, token),
         ["guard", .. var words] when !RunCommand.Handles(args) => GuardCommand.RunAsync(words, token),
         [CephCompletion.Hidden, .. var words] => CompletionCommand.CompleteAsync(words, Console.Out, token),
-        [TemplateProcess.Subcommand] when RuntimeFeature.IsDynamicCodeSupported => Task.FromResult(TemplateProcess.Serve()),
         _ when RunCommand.Handles(args) => RunCommand.RunAsync(args, token),
         ["help", "ceph", ..] => RunAsync(["ceph", "--help", .. args[2..]], token),
         ["help", .. var command] when RunCommand.Handles(command) => RunCommand.RunAsync([.. command, "--help"], token),

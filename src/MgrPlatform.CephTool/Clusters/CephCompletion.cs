@@ -25,7 +25,7 @@ public static class CephCompletion
         "-i", "-o", "-c", "-k", "--in-file", "--out-file", "--conf", "--keyring", "--keyfile", "--dir", "--admin-socket", "--admin-daemon",
     ];
 
-    private static readonly string[] Formats = ["json", "json-pretty", "plain", "scriban=", "template=", "yaml"];
+    private static readonly string[] Formats = ["json", "json-pretty", "plain", "scriban=", "yaml"];
 
     /// <param name="words">The arguments after <see cref="Hidden"/>.</param>
     /// <returns>The arguments after <c>mgrp ceph</c>; null if there are none, or if another subcommand is being completed.</returns>

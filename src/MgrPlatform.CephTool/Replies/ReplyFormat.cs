@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Replies;
@@ -11,38 +10,34 @@ namespace MgrPlatform.CephTool.Replies;
 /// <param name="Template">The template text for <see cref="ReplyRendering.Template"/>.</param>
 public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, string Template = "")
 {
-    private const string TemplatePrefix = "template=";
     private const string ScribanPrefix = "scriban=";
 
     /// <summary>Ceph's CLI prints an empty line with JSON.</summary>
     internal bool HasEmptyLine => Rendering == ReplyRendering.AsIs && Requested is "json" or "json-pretty";
 
-    /// <summary>Renders <see cref="Template"/>.</summary>
-    private TemplateRenderer? Templates { get; init; }
-
-    /// <param name="text">The value of <c>-f</c>: <c>json</c>, <c>yaml</c>, <c>template={{status}}</c>, <c>template=@file</c>.</param>
-    /// <param name="templates">Renders Handlebars templates; null if the command line cannot contain one.</param>
+    /// <param name="text">The value of <c>-f</c>: <c>json</c>, <c>yaml</c>, <c>scriban={{ status }}</c>, <c>scriban=@file</c>.</param>
     /// <exception cref="CommandLineException">No such format, or the template's file cannot be read.</exception>
-    public static ReplyFormat Parse(string? text, TemplateRenderer? templates)
+    public static ReplyFormat Parse(string? text) => text switch
     {
-        if (text is not null && text.StartsWith(TemplatePrefix, StringComparison.Ordinal))
-        {
-            return new ReplyFormat("json", ReplyRendering.Template, ReadTemplate(text[TemplatePrefix.Length..]))
-            {
-                Templates = templates
-            };
-        }
+        null => new ReplyFormat(null, ReplyRendering.AsIs),
+        "plain" or "json" or "json-pretty" or "xml" or "xml-pretty" => new ReplyFormat(text, ReplyRendering.AsIs),
+        "yaml" => new ReplyFormat("json", ReplyRendering.Yaml),
+        _ when IsScriban(text) => new ReplyFormat("json", ReplyRendering.Template, ReadTemplate(text[ScribanPrefix.Length..])),
+        _ when text.StartsWith("template=", StringComparison.Ordinal) => throw new CommandLineException(
+            "-f template= (Handlebars) is not supported; write the template in Scriban, as in -f 'scriban={{ fsid }}', "
+                + "-f 'scriban={{ for p in pools }}{{ p.pool_name }} {{ end }}' or -f scriban=@FILE"),
+        _ => throw new CommandLineException(
+            $"ceph: unknown format '{text}'; use json, json-pretty, yaml, plain or scriban='{{{{ key }}}}'"),
+    };
 
-        return text switch
+    /// <summary>Checks the value of <c>-f</c> without reading a template's file, because a pipe can be read only once.</summary>
+    /// <exception cref="CommandLineException">No such format.</exception>
+    public static void RequireKnown(string? text)
+    {
+        if (text is not null && !IsScriban(text))
         {
-            not null when text.StartsWith(ScribanPrefix, StringComparison.Ordinal) =>
-                new ReplyFormat("json", ReplyRendering.Template, ReadTemplate(text[ScribanPrefix.Length..])) { Templates = Scriban },
-            null => new ReplyFormat(null, ReplyRendering.AsIs),
-            "plain" or "json" or "json-pretty" or "xml" or "xml-pretty" => new ReplyFormat(text, ReplyRendering.AsIs),
-            "yaml" => new ReplyFormat("json", ReplyRendering.Yaml),
-            _ => throw new CommandLineException(
-                $"ceph: unknown format '{text}'; use json, json-pretty, yaml, plain, scriban='{{{{ key }}}}' or template='{{{{key}}}}'"),
-        };
+            _ = Parse(text);
+        }
     }
 
     /// <summary>Converts a reply's output to the bytes that are printed.</summary>
@@ -60,7 +55,7 @@ public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, st
         {
             using var reply = JsonDocument.Parse(output);
             return Encoding.UTF8.GetBytes(
-                Rendering == ReplyRendering.Yaml ? YamlReply.Render(reply.RootElement) : Templates!(Template, reply.RootElement));
+                Rendering == ReplyRendering.Yaml ? YamlReply.Render(reply.RootElement) : Scriban(Template, reply.RootElement));
         }
         catch (JsonException)
         {
@@ -68,6 +63,8 @@ public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, st
             return output;
         }
     }
+
+    private static bool IsScriban(string text) => text.StartsWith(ScribanPrefix, StringComparison.Ordinal);
 
     private static string Scriban(string template, JsonElement reply)
     {

@@ -53,9 +53,6 @@ public sealed record CephArguments
 
     public string? Format { get; private init; }
 
-    /// <summary>Renders the Handlebars template of <c>-f template=…</c>; null if this executable cannot.</summary>
-    public TemplateRenderer? Templates { get; init; }
-
     public string? InputFile { get; private init; }
 
     public string? OutputFile { get; private init; }

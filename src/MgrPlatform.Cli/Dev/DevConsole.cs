@@ -90,7 +90,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
             }
 
             string[] arguments = ["--dir", cluster.Directory.FullPath, .. words];
-            var command = CephCommand.RunAtPromptAsync(arguments, input, TemplateReply.Render, cancellationToken);
+            var command = CephCommand.RunAtPromptAsync(arguments, input, cancellationToken);
             await ReportStoppedManagersAsync(command);
             return await command;
         }

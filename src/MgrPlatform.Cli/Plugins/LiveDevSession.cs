@@ -87,7 +87,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
                 (words, token) => CephCompletion.CandidatesAsync([.. target, .. words], token),
                 (words, input, token) => AllowCommand.RunAtPrompt(words, plugin, sidecar.Modules, terminal) is { } code
                     ? Task.FromResult(code)
-                    : CephCommand.RunAtPromptAsync([.. target, .. words], input, TemplateReply.Render, token));
+                    : CephCommand.RunAtPromptAsync([.. target, .. words], input, token));
             await await Task.WhenAny(prompt.RunAsync(cancellationToken), sidecar.Running, client.Monitors.Running);
         }
         finally

@@ -117,8 +117,7 @@ internal sealed class RunArguments
         CommandLineFlag[] flags = [.. Flags.Select(flag => flag with { IsOnlyBeforeCommand = !mayFollow(flag.Name) })];
         try
         {
-            var arguments = CephArguments.Parse(_args, Environment.GetEnvironmentVariable(CephCommandLine.Variable), flags);
-            return arguments with { Templates = TemplateReply.Render };
+            return CephArguments.Parse(_args, Environment.GetEnvironmentVariable(CephCommandLine.Variable), flags);
         }
         catch (CommandLineException error) when (error.Message.Split(": ", 2) is ["ceph", var message])
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MgrPlatform.CephTool.Replies;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Snapshots;
@@ -54,6 +55,7 @@ internal static class RunCommand
                 : throw new CommandLineException($"no command given; try '{line.Program} checkup', or see '{line.Program} --help'");
         }
 
+        ReplyFormat.RequireKnown(line.Provisional.Format); // A module may send commands as soon as it starts.
         ThreadPool.SetMinThreads(SidecarCommand.Threads, SidecarCommand.Threads);
         return await InScratchAsync(scratch => RunAsync(line, scratch, cancellationToken));
     }

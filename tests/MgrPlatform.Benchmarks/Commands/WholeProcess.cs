@@ -24,8 +24,7 @@ internal sealed class WholeProcess : IBenchmark
             await UntilReadyAsync(cluster);
             await MeasureAsync(report, pace, "mgrp ceph fs status", tool, ["ceph", "--dir", folder, "fs", "status"]);
             var scriban = await ProcessorTimeAsync(tool, folder, "scriban={{ for p in pools }}{{ p.pool_name }} {{ end }}");
-            var handlebars = await ProcessorTimeAsync(tool, folder, "template={{#each pools}}{{pool_name}} {{/each}}");
-            report.AddFigure(Name, "processor, scriban= : template=", scriban / handlebars, "x", 0.1, $"{scriban:0} ms to {handlebars:0}");
+            report.AddFigure(Name, "CPU time with -f scriban=", scriban, "ms");
             if (Tool.Find("ceph") is { } official)
             {
                 await MeasureAsync(report, pace, "ceph fs status", official, ["-c", Path.Combine(folder, "ceph.conf"), "fs", "status"]);

@@ -48,13 +48,27 @@ public sealed class CephCommandTests
         "module", "new", "x", "--lang", "js")]
     [InlineData("mgrp: ceph: no command given; try 'mgrp ceph status', or see 'mgrp ceph --help'\n", "ceph")]
     [InlineData(
-        "mgrp: ceph: unknown format 'toml'; use json, json-pretty, yaml, plain, scriban='{{ key }}' or template='{{key}}'\n",
+        "mgrp: ceph: unknown format 'toml'; use json, json-pretty, yaml, plain or scriban='{{ key }}'\n",
         "ceph", "-s", "-f", "toml")]
     public async Task A_usage_error_prints_one_line_of_advice_and_exits_with_2(string line, params string[] arguments)
     {
         var run = await RunAsync(arguments);
 
         Assert.Equal(line, run.Error);
+        Assert.Equal((2, ""), (run.ExitCode, run.Output));
+    }
+
+    /// <summary>Nothing exists at these paths, so any attempt to reach the cluster would give another error.</summary>
+    [Theory]
+    [InlineData("ceph", "-c", "no/ceph.conf", "-s", "-f", "template={{fsid}}")]
+    [InlineData("ceph", "--dir", "no/cluster", "--format=template=@no/file", "-s")]
+    [InlineData("run", "-c", "no/ceph.conf", "--act", "checkup", "-f", "template={{fsid}}")]
+    [InlineData("checkup", "--from", "no/snapshot", "-ftemplate={{fsid}}")]
+    public async Task A_Handlebars_template_is_refused_with_the_Scriban_form_before_connecting(params string[] arguments)
+    {
+        var run = await RunAsync(arguments);
+
+        Assert.Matches(@"^mgrp: -f template= \(Handlebars\) is not supported; .* -f 'scriban=\{\{ fsid }}'.*\n$", run.Error);
         Assert.Equal((2, ""), (run.ExitCode, run.Output));
     }
 

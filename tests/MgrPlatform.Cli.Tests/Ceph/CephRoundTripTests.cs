@@ -82,7 +82,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     public async Task Yaml_and_templates_are_rendered_from_the_JSON_reply()
     {
         var yaml = await _cluster.RunAsync("status", "-f", "yaml");
-        var template = await _cluster.RunAsync("-f", "template={{#each pools}}{{name}} {{/each}}", "status");
+        var template = await _cluster.RunAsync("-f", "scriban={{ for p in pools }}{{ p.name }} {{ end }}", "status");
 
         Assert.Equal("health:\n  status: HEALTH_OK\npools:\n- name: a\n- name: b\n", yaml.Output);
         Assert.Equal("a b ", template.Output);

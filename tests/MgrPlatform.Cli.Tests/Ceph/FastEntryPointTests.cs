@@ -21,8 +21,5 @@ public sealed class FastEntryPointTests
     [InlineData("__complete")]
     [InlineData("__complete -- module ")]
     [InlineData("__complete -- ceph")]
-    [InlineData("ceph -s -f template={{health}}")]
-    [InlineData("ceph -s -ftemplate=@file")]
-    [InlineData("ceph --format=template={{health}} -s")]
     public void The_fast_entry_point_declines_other_subcommands(string line) => Assert.False(FastEntryPoint.Replies(line.Split(' ')));
 }

@@ -57,10 +57,10 @@ public sealed class DevCommandTests : IAsyncDisposable
         var standby = await RunAsync("ceph", "daemon", "mgr.y", "module", "ls");
         Assert.Equal("Error EAGAIN: mgr.y is a standby; send the command to the active manager, mgr.x\n", standby.Error);
 
-        var active = await RunAsync("ceph", "mgr", "dump", "-f", "template={{active_name}} {{active_gid}}");
+        var active = await RunAsync("ceph", "mgr", "dump", "-f", "scriban={{active_name}} {{active_gid}}");
         var twin = await RunAsync("mgr", "run", "--id", "x", "-c", ".mgrp/ceph.conf");
         Assert.Contains("another daemon is listening on", twin.Error, StringComparison.Ordinal);
-        Assert.Equal(active.Output, (await RunAsync("ceph", "mgr", "dump", "-f", "template={{active_name}} {{active_gid}}")).Output);
+        Assert.Equal(active.Output, (await RunAsync("ceph", "mgr", "dump", "-f", "scriban={{active_name}} {{active_gid}}")).Output);
 
         var second = await RunAsync("dev");
         Assert.Equal(1, second.ExitCode);

@@ -19,7 +19,7 @@ public sealed class TypedLineTests
     [InlineData("say \"it's\" 'a \"word\"'", "say|it's|a \"word\"")]
     [InlineData("""one\ word \"quoted\" \\""", """one word|"quoted"|\""")]
     [InlineData(""" "a \"b\" \c \\ \$d" 'e\f' """, """a "b" \c \ $d|e\f""")]
-    [InlineData("""-f template='{{x}} '"y z"w""", "-f|template={{x}} y zw")]
+    [InlineData("""-f scriban='{{x}} '"y z"w""", "-f|scriban={{x}} y zw")]
     public void A_typed_line_is_split_into_arguments_as_in_a_shell_and_the_guides(string line, string words) =>
         Assert.Equal(words, string.Join('|', TypedLine.Words(line)));
 

@@ -72,9 +72,9 @@ done
 says '"engine": *"jint"' ceph module info in_jint -f json
 says '"engine": *"node' ceph module info in_javascript -f json
 
-step "Handlebars templates are rendered"
-says "^$fsid" ceph -f 'template={{fsid}}' status
-says '^rendered' "$mgrp" run -c ceph.conf -f template=rendered osd status
+step "templates are rendered"
+says "^$fsid" ceph -f 'scriban={{ fsid }}' status
+says '^rendered' "$mgrp" run -c ceph.conf -f scriban=rendered osd status
 
 step "Scriban has the same functions in every executable"
 cat > all.sbn <<'END'
