@@ -70,7 +70,7 @@ public sealed class UnloadTests
         foreach (var module in new[] { typeof(MinimalApiTests.Quotas), typeof(ServiceTests.Configured) })
         {
             await using var instance = ModuleInstance.Create(code.Assembly.GetType(module.FullName!)!, channel, TimeProvider.System);
-            await AskAsync(instance, "initialize", """{"module": "a", "rules": ["request_binding", "checked_conventions"]}""");
+            await AskAsync(instance, "initialize", """{"module": "a"}""");
             var bound = await AskAsync(instance, "route", """{"method": "PUT", "route": "/quota", "body": "{\"maxBytes\": 1}"}""");
             Assert.Equal(200, (int)bound["status"]!);
         }

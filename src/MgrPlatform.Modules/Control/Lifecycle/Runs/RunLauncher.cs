@@ -20,15 +20,6 @@ internal sealed class RunLauncher(HostEnvironment env, FeatureRegistry features,
 {
     private const int InitializeReserve = 8192; // For the members after 'store'.
 
-    /// <summary>The protocol promises this list to runners of other authors. Every module gets the same one.</summary>
-    private static readonly string[] Rules =
-    [
-        "strict_command_arguments", "strict_checks", "pack_skips_leftovers", "linked_data_reloads", "libraries_first", "json_attributes",
-        "complete_stored_values", "validation_attributes", "lost_commands", "deferred_writes", "published_files", "own_application",
-        "request_binding", "checked_conventions", "exclusive_changes", "undone_migrations", "command_results", "request_charset",
-        "declared_results", "sdk_mgr_module",
-    ];
-
     public StartSlots Slots { get; } = new(env.Options.ParallelStarts, env.Time);
 
     /// <summary>Runs that only describe a module have one number, and with it one socket.</summary>
@@ -102,9 +93,6 @@ internal sealed class RunLauncher(HostEnvironment env, FeatureRegistry features,
 
     private void WriteBehavior(Utf8JsonWriter writer, Plugin plugin)
     {
-        writer.WriteStartArray("rules");
-        Array.ForEach(Rules, writer.WriteStringValue);
-        writer.WriteEndArray();
         if (plugin.IsCephPlugin)
         {
             writer.WriteBoolean("for_ceph_mgr", true);
