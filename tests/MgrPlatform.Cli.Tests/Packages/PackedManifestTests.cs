@@ -15,24 +15,24 @@ public sealed class PackedManifestTests : IDisposable
     public void Dispose() => _plugin.Dispose();
 
     [Theory]
-    [InlineData("", "0.9")]
-    [InlineData(""" /* why */ "level": "0.9", "$schema": "../manifest.schema.json", """, "0.9")]
-    [InlineData(""" "compatibility": "ceph-mgr" """, "0.7")]
-    public async Task A_package_names_the_level_at_which_a_manager_of_0_10_behaves_like_this_one(string fields, string level)
+    [InlineData("")]
+    [InlineData(""" /* why */ "level": "0.9", "$schema": "urn:mgrp:level:0.7", """)]
+    [InlineData(""" "compatibility": "ceph-mgr" """)]
+    public async Task A_package_names_no_level(string fields)
     {
         _plugin.Write("plugin.json", $$"""{"name": "hello", "language": "python", {{fields}} }""");
 
         var (folder, _) = await _plugin.CollectAsync();
 
-        Assert.Equal(level, (string?)JsonNode.Parse(File.ReadAllText($"{folder}/plugin.json"))!["level"]);
+        Assert.DoesNotContain("level", File.ReadAllText($"{folder}/plugin.json"), StringComparison.Ordinal);
         Assert.Null(OutdatedCode.FindRefusal(PluginCatalog.Read(folder, PluginOrigin.WorkingCopy)));
     }
 
     [Theory]
     [InlineData("", "{}", "fail")]
-    [InlineData(""" "sandbox": false, "held_changes": "succeed" """, null, "succeed")]
+    [InlineData(""" "sandbox": false, "held_changes": "succeed" """, "false", "succeed")]
     [InlineData(""" "sandbox": {"programs": true} """, """{"programs":true}""", "fail")]
-    [InlineData(""" "isolation": "shared" """, null, "fail")]
+    [InlineData(""" "isolation": "shared" """, "false", "fail")]
     [InlineData(""" "compatibility": "ceph-mgr" """, null, "succeed")]
     public async Task A_package_spells_out_the_defaults_so_that_every_manager_reads_it_alike(string fields, string? sandbox, string held)
     {
@@ -122,7 +122,7 @@ public sealed class PackedManifestTests : IDisposable
         var run = await ToolRun.RunMgrpAsync(_plugin.Parent, ["module", .. arguments]);
 
         Assert.True(run.ExitCode == 1, run.Everything);
-        Assert.Matches("names a level below 0.9, .* set \"level\": \"0.9\"", run.Error);
+        Assert.Matches("names a level below 0.9, .* remove the field that names the level", run.Error);
         Assert.Empty(Directory.GetFiles(_plugin.Parent, "*.mgrp"));
     }
 }

@@ -34,7 +34,6 @@ public sealed class HostCommandTests
 
         Assert.Equal("running", (string?)json["state"]);
         Assert.Matches(@"(?m)^State: +running since ", summary);
-        Assert.Equal("0.9", (string?)json["level"]);
         Assert.Matches(@"(?m)^  documents: +osd_map$", summary);
         Assert.Matches(@"(?m)^  greet js epoch +The epoch of the osd map$", summary);
     }

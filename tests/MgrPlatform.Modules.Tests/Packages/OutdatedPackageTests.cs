@@ -62,7 +62,7 @@ public sealed class OutdatedPackageTests
         await using var host = await PackageHost.StartAsync();
         Install(host, host.Package("2.0.0", fields: fields));
 
-        var result = await host.SayAsync("module upgrade hello", host.Package("2.0.0", fields: """ "level": "0.9" """));
+        var result = await host.SayAsync("module upgrade hello", host.Package("2.0.0"));
 
         Assert.Contains(isAccepted ? "was installed already" : "raise the version", result.OutputText + result.Status);
     }

@@ -12,7 +12,7 @@ public static class OutdatedCode
     public const string SchemaField = "$schema";
 
     /// <summary>The value of <see cref="LevelField"/> that means today's behavior.</summary>
-    public const string CurrentLevel = "0.9";
+    private const string CurrentLevel = "0.9";
 
     private const string SchemaPrefix = "urn:mgrp:level:";
     private const string FirstLevel = "0.6";
@@ -32,7 +32,8 @@ public static class OutdatedCode
 
         return plugin is { IsCephPlugin: false, Manifest.OutdatedLevel: not null }
             ? $"it was written for an earlier mgrp: its {PluginManifest.FileName} names a level below {CurrentLevel}, which this mgrp "
-                + $"no longer has. Adapt it as the changelog of 0.11.0 describes, and set \"{LevelField}\": \"{CurrentLevel}\". {Upgrade}"
+                + $"no longer has. Adapt it as the changelog of 0.11.0 describes, and remove the field that names the level, "
+                + $"\"{LevelField}\" or \"{SchemaField}\". {Upgrade}"
             : null;
     }
 
@@ -60,7 +61,7 @@ public static class OutdatedCode
 
         if (level != CurrentLevel)
         {
-            problems.Add($"{LevelField}: must be \"{CurrentLevel}\", with the quotes; only managers of 0.10.0 need this field");
+            problems.Add($"{LevelField}: must be \"{CurrentLevel}\", with the quotes; remove this field, because it has no effect");
         }
 
         return null;

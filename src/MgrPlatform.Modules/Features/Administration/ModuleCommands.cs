@@ -117,7 +117,6 @@ internal sealed class ModuleCommands(
         {
             json["description"] = plugin.Manifest?.Description ?? "";
             json["bundled"] = plugin.IsBundled;
-            json["level"] = OutdatedCode.CurrentLevel;
             json["capabilities"] = plugin.Capabilities.IsUnrestricted
                 ? "unrestricted: a plugin without a manifest, as in ceph-mgr"
                 : new JsonObject

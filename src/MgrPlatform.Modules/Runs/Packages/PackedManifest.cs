@@ -14,20 +14,10 @@ public static class PackedManifest
     /// <param name="sdk">See <see cref="NeededSdk"/>.</param>
     public static void Write(Plugin plugin, string source, string? sdk, string target) => Write(plugin, source, target, writer =>
     {
-        // A package without this field is unconfined, and a manager of 0.10.0 refuses the value false.
-        if (plugin.Manifest!.IsConfinedByDefault)
-        {
-            writer.WriteStartObject(SandboxField);
-            writer.WriteEndObject();
-        }
-
         if (sdk is not null)
         {
             writer.WriteString(NeededSdk.Field, sdk);
         }
-
-        // A manager of 0.10.0 needs a level, which for a module of ceph-mgr is the one that it gives Ceph's own modules.
-        writer.WriteString(OutdatedCode.LevelField, plugin.IsCephPlugin ? "0.7" : OutdatedCode.CurrentLevel);
     });
 
     /// <summary>Unpacks a package, and rewrites its manifest so that it means the same in a plugin directory.</summary>
@@ -42,14 +32,7 @@ public static class PackedManifest
 
         var file = FileOf(plugin);
         var records = ReadFields(file).Where(IsRecord).ToList();
-        Write(plugin, file, file, writer =>
-        {
-            records.ForEach(field => field.WriteTo(writer));
-            if (plugin is { IsCephPlugin: false, Manifest.Sandbox: null })
-            {
-                writer.WriteBoolean(SandboxField, false);
-            }
-        });
+        Write(plugin, file, file, writer => records.ForEach(field => field.WriteTo(writer)));
     }
 
     /// <summary>Whether two unpacked manifests mean the same, and differ only in their layout and in these records.</summary>
@@ -69,7 +52,19 @@ public static class PackedManifest
         using var writer = new Utf8JsonWriter(file, readable);
         writer.WriteStartObject();
         fields.ForEach(field => field.WriteTo(writer));
+
+        // These two fields have other defaults in a package than in a plugin directory. A module for ceph-mgr cannot have a sandbox field.
         writer.WriteString(HeldChangesField, plugin.Manifest!.FailsHeldChanges ? "fail" : "succeed");
+        if (plugin.Manifest.IsConfinedByDefault)
+        {
+            writer.WriteStartObject(SandboxField);
+            writer.WriteEndObject();
+        }
+        else if (plugin is { IsCephPlugin: false, Manifest.Sandbox: null })
+        {
+            writer.WriteBoolean(SandboxField, false);
+        }
+
         writeMore(writer);
         writer.WriteEndObject();
     }
@@ -83,7 +78,7 @@ public static class PackedManifest
     {
         var fields = ReadFields(path).Where(static field => !IsRecord(field) && field.Name != HeldChangesField).ToList();
 
-        // Of a repeated key, the last value counts.
+        // In a package, false means the same as no field. Of a repeated key, the last value counts.
         if (fields.FindLastIndex(static field => field.Name == SandboxField) is >= 0 and var last
             && fields[last].Value.ValueKind == JsonValueKind.False)
         {
