@@ -32,18 +32,22 @@ internal sealed class ModuleClient(
 
         if (!result.IsSuccess)
         {
-            throw new ApplyException(0, $"{SupportedHost.Requirement}; next to ceph-mgr, start 'mgrp sidecar' and pass its --dir");
-        }
-
-        // The file's own modules may not be installed yet, so any other module has to show the host's release.
-        if (JsonNode.Parse(result.Output.Span) is JsonArray and [{ } module, ..])
-        {
-            await FindAsync($"{module["name"]}", line: 0);
+            throw new ApplyException(0, "this needs an mgrp manager or sidecar; next to ceph-mgr, start 'mgrp sidecar' and pass its --dir");
         }
     }
 
     /// <returns>The output of <c>module info</c>; null if there is no such module.</returns>
-    public Task<JsonNode?> FindAsync(WantedModule module) => FindAsync(module.Name, module.Line);
+    public async Task<JsonNode?> FindAsync(WantedModule module)
+    {
+        var command = Command("module info", module);
+        var result = await SendAsync(command);
+        if (result.Code == -Errno.NotFound)
+        {
+            return null;
+        }
+
+        return result.IsSuccess ? JsonNode.Parse(result.Output.Span) : throw StepFailure.Of(module.Line, command, result);
+    }
 
     /// <summary>Waits for a module that is starting, as after a failover, because it may not have declared its options yet.</summary>
     public Task<JsonNode?> FindSettledAsync(WantedModule module) => PollAsync(
@@ -100,19 +104,5 @@ internal sealed class ModuleClient(
         }
 
         return result;
-    }
-
-    private async Task<JsonNode?> FindAsync(string module, long line)
-    {
-        var command = new JsonObject { ["prefix"] = "module info", ["module"] = module };
-        var result = await SendAsync(command);
-        if (result.Code == -Errno.NotFound)
-        {
-            return null;
-        }
-
-        // Every reply is checked, because a standby of another release can become active during the run.
-        var info = result.IsSuccess ? JsonNode.Parse(result.Output.Span) : throw StepFailure.Of(line, command, result);
-        return SupportedHost.HasWritten(info) ? info : throw new ApplyException(line, SupportedHost.Refusal);
     }
 }

@@ -34,13 +34,7 @@ internal sealed record InstalledModule(ModuleAccess? Access, IReadOnlyList<(stri
             return new InstalledModule(Access: null, keys);
         }
 
-        var info = Parse("module info", results[1]);
-        if (!SupportedHost.HasWritten(JsonObject.Create(info)))
-        {
-            throw TooOld();
-        }
-
-        var access = ModuleAccess.FromInfo(info)
+        var access = ModuleAccess.FromInfo(Parse("module info", results[1]))
             ?? throw new CommandLineException($"the manager cannot read its copy of {module}", ExitCode.Failure);
         return new InstalledModule(access, keys);
     }
@@ -60,7 +54,5 @@ internal sealed record InstalledModule(ModuleAccess? Access, IReadOnlyList<(stri
     }
 
     private static (string Name, byte[] Key) ReadKey(JsonElement entry) =>
-        entry.TryGetProperty("public_key", out var key) ? (entry.GetProperty("name").ToString(), key.GetBytesFromBase64()) : throw TooOld();
-
-    private static CommandLineException TooOld() => new(SupportedHost.Refusal, ExitCode.Failure);
+        (entry.GetProperty("name").ToString(), entry.GetProperty("public_key").GetBytesFromBase64());
 }

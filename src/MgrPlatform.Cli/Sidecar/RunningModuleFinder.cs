@@ -75,7 +75,7 @@ internal sealed class RunningModuleFinder(ClusterClient client, CephArguments ar
         {
             var info = await QueryAsync(running, new JsonObject { ["prefix"] = "module info", ["module"] = module }, limit);
             var list = await QueryAsync(running, new JsonObject { ["prefix"] = "module job ls", ["module"] = module }, limit);
-            if (!SupportedHost.HasWritten(info) || list is not JsonArray jobs)
+            if (info is not JsonObject || list is not JsonArray jobs)
             {
                 return running;
             }
