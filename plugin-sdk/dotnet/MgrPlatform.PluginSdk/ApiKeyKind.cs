@@ -15,6 +15,6 @@ public enum ApiKeyKind
     /// <summary>A key that can use only this module's routes.</summary>
     Module,
 
-    /// <summary>A key that can use only this module's routes, including those for administrators. Needs mgrp 0.11.0.</summary>
+    /// <summary>A key that can use only this module's routes, including those for administrators.</summary>
     ModuleAdmin,
 }

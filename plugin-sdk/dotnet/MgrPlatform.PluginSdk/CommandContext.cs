@@ -39,7 +39,7 @@ public sealed class CommandContext
 
     /// <summary>
     /// Who sent the command: the identity of an API key if it came through the REST API or the console, and otherwise a name such as
-    /// <c>client.admin</c>. Needs mgrp 0.11.0.
+    /// <c>client.admin</c>.
     /// </summary>
     public string Caller { get; internal init; } = "";
 

@@ -83,9 +83,7 @@ public sealed class ModuleStore
     /// <returns>A task that completes when it is durable; a read sees it from then on.</returns>
     public Task RemoveAsync(string key, CancellationToken cancellationToken) => _data.WriteAsync(key, null, cancellationToken);
 
-    /// <summary>
-    /// Calls a function once as a transaction. A module's transactions run one at a time, and cannot be nested. Needs mgrp 0.11.0.
-    /// </summary>
+    /// <summary>Calls a function once as a transaction. A module's transactions run one at a time, and cannot be nested.</summary>
     /// <typeparam name="T">The type of the function's result.</typeparam>
     /// <param name="work">Gets a store that reads its own writes, and that is valid until the function ends. Those writes are stored
     /// together or not at all, and none is stored if the function throws. A write to <c>Host.Store</c> is not one of them.</param>

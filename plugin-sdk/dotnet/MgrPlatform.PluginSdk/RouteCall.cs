@@ -28,7 +28,7 @@ public sealed record RouteCall(string Module, string Method, string Path)
 
     /// <summary>
     /// The client's name in the audit log, such as <c>key 'ada'</c>. If it is set, the manager logs the call unless the route has the
-    /// permission <c>r</c>. Needs mgrp 0.11.0.
+    /// permission <c>r</c>.
     /// </summary>
     public string? AuditName { get; init; }
 }

@@ -2,7 +2,6 @@
 
 const { HostError } = require('./errors.js');
 
-const UNKNOWN_METHOD = -38; // ENOSYS
 const NESTED = 'transactions cannot be nested; pass the store of the outer transaction to the code that needs it';
 
 /**
@@ -145,7 +144,7 @@ class Transactions {
       throw new Error(NESTED);
     }
     const possibleOuter = this.#context instanceof SyncLocalStorage ? this.#latest : undefined;
-    const transaction = await this.#begin();
+    const { transaction } = await this.#call('begin_transaction', {});
     const run = { writes: new Map(), isRunning: false };
     this.#latest = run;
     try {
@@ -169,15 +168,6 @@ class Transactions {
       return await this.#context.run(run, () => action(new TransactionStore(this.#stored, run)));
     } finally {
       run.isRunning = false;
-    }
-  }
-
-  async #begin() {
-    try {
-      return (await this.#call('begin_transaction', {})).transaction;
-    } catch (error) {
-      const isUnknown = error instanceof HostError && error.errno === UNKNOWN_METHOD;
-      throw isUnknown ? new HostError(UNKNOWN_METHOD, 'transactions need mgrp 0.11.0 or later; upgrade this manager') : error;
     }
   }
 }

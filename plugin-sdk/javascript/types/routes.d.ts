@@ -38,7 +38,7 @@ export type JsonSchema = Readonly<Record<string, unknown>>;
 /**
  * Describes a route for the OpenAPI document. A request that does not match gets status 400. The schemas of a request can use `type`,
  * `enum`, `const`, `pattern`, the bounds of numbers, strings and arrays, `items`, `properties`, `required`, `additionalProperties` and
- * `anyOf`. `format` and `default` are only documented. Needs mgrp 0.11.0.
+ * `anyOf`. `format` and `default` are only documented.
  */
 export interface RouteSchema {
   /** An object with a property for each parameter of the path. The handler still gets strings. */

@@ -13,7 +13,7 @@ def send_line(line: str, inbuf: str = "") -> HandleCommandResult:
 
 
 def command_caller() -> str:
-    """Who sent the command that this thread is handling; empty outside a command. Needs mgrp 0.11.0.
+    """Who sent the command that this thread is handling; empty outside a command.
 
     It is the identity of an API key if the command came through the REST API or the console, and otherwise a name such as `client.admin`.
     """

@@ -44,7 +44,7 @@ class Request:
         self.caller: str = params.get("caller") or ""
         """The identity of the API key. By default, it is the name of the key."""
         self.key_kind: str = params.get("key_kind") or "unknown"
-        """The kind of that key: "full", "read_only", "module", "module_admin" (needs mgrp 0.11.0) or, if not reported, "unknown"."""
+        """The kind of that key: "full", "read_only", "module", "module_admin" or, if not reported, "unknown"."""
 
     @property
     def text(self) -> str:
@@ -121,7 +121,7 @@ def route(method: str, path: str, *, perm: str | None = None, responses: Mapping
     methods. "admin" allows only an administrator's keys. If the method is also a command, the default is "admin" for the
     command's permission "*", and "rw" for any other except "r".
 
-    From mgrp 0.11.0, annotated parameters are read from the path, the query and the body. A method that returns a `Response` lists the
+    Annotated parameters are read from the path, the query and the body. A method that returns a `Response` lists the
     type of the body for each of its statuses in `responses`, for the OpenAPI document: `{201: Share, 304: None}`.
     """
     verb = str(method).upper()

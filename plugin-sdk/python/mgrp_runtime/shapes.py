@@ -27,7 +27,7 @@ class InvalidRequest(ValueError):
 
 
 class Field:
-    """Describes and limits a value in a route's request: `gib: Annotated[int, Field(minimum=1)]`. Needs mgrp 0.11.0.
+    """Describes and limits a value in a route's request: `gib: Annotated[int, Field(minimum=1)]`.
 
     The lengths apply to a string or a list, and `pattern` must match a whole string. A value that breaks a limit gives status 400.
     """

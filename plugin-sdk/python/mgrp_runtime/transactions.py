@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import contextlib
-import errno
 import json
 import threading
 from typing import Any, Callable, TypeVar
 
-from .errors import METHOD_NOT_FOUND, HostError
-from .host import Host, current
+from .errors import HostError
+from .host import current
 from .settings import LocalCopy
 
 T = TypeVar("T")
@@ -67,7 +66,7 @@ class Transaction:
 
 
 def transaction(function: Callable[[Transaction], T]) -> T:
-    """Call `function(store)` once as a transaction, and return its result when its writes are durable. Needs mgrp 0.11.0.
+    """Call `function(store)` once as a transaction, and return its result when its writes are durable.
 
     A module's transactions run one at a time. The writes to `store` are stored together or not at all, and none is stored if the
     function raises an exception. A call of `MgrModule.set_store` is not part of the transaction. Transactions cannot be nested.
@@ -75,7 +74,7 @@ def transaction(function: Callable[[Transaction], T]) -> T:
     if getattr(_thread, "is_in_function", False):
         raise RuntimeError("transactions cannot be nested; pass the store of the outer transaction to the code that needs it")
     host = current()
-    number = _begin(host)
+    number = host.begin_transaction()
     try:
         result, writes = _collect(Transaction(host.store), function)
         host.commit_transaction(number, writes)
@@ -84,15 +83,6 @@ def transaction(function: Callable[[Transaction], T]) -> T:
         with contextlib.suppress(HostError):  # The connection is closed, which aborts it too.
             host.abort_transaction(number)
         raise
-
-
-def _begin(host: Host) -> int:
-    try:
-        return host.begin_transaction()
-    except HostError as error:
-        if error.code != METHOD_NOT_FOUND:
-            raise
-        raise HostError("transactions need mgrp 0.11.0 or later; upgrade this manager", errno.ENOSYS) from None
 
 
 def _collect(store: Transaction, function: Callable[[Transaction], T]) -> tuple[T, dict[str, str | None]]:

@@ -6,8 +6,6 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>Runs one module's functions as transactions. The host does the locking, the limits, the timeout and the commit.</summary>
 internal sealed class StoreTransactions(IHostChannel channel)
 {
-    private const int UnknownMethod = -38; // ENOSYS
-
     // A task that the function starts inherits this and can outlive the function, so the value is reset when the function ends.
     private readonly AsyncLocal<StrongBox<bool>?> _isInFunction = new();
 
@@ -57,15 +55,8 @@ internal sealed class StoreTransactions(IHostChannel channel)
     /// <summary>The call is never cancelled, because the transaction could not be aborted without the ID in its response.</summary>
     private async Task<long> BeginAsync()
     {
-        try
-        {
-            var begun = await channel.CallAsync("begin_transaction", [], CancellationToken.None).ConfigureAwait(false);
-            return Replies.Integer(begun, "transaction");
-        }
-        catch (ModuleCallException error) when (error.Errno == UnknownMethod)
-        {
-            throw new ModuleCallException(UnknownMethod, "transactions need mgrp 0.11.0 or later; upgrade this manager");
-        }
+        var begun = await channel.CallAsync("begin_transaction", [], CancellationToken.None).ConfigureAwait(false);
+        return Replies.Integer(begun, "transaction");
     }
 
     private async Task EndAsync(JsonObject parameters) =>
