@@ -1,4 +1,3 @@
-using MgrPlatform.Client;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Modules.Data.Backend;
 
@@ -22,17 +21,6 @@ public sealed class ClusterFactsTests
     {
         Assert.Equal(MonitorKind.Mgrp, Read(Own("a")).Monitors);
         Assert.Equal(MonitorKind.Ceph, Read(Own("a"), Cephs("b")).Monitors);
-    }
-
-    [Fact]
-    public void A_manager_refuses_an_mgrp_monitor_without_fencing()
-    {
-        var old = Own("b");
-        old.Item2.Remove("mgrp_fencing");
-
-        var error = Assert.Throws<ClientException>(Read(Own("a"), old, Cephs("c")).RequireSupportedMonitors);
-
-        Assert.Contains("Upgrade the monitors first", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -76,5 +64,5 @@ public sealed class ClusterFactsTests
     // The keys are spelled out, because they are a contract between two projects that do not reference each other.
     private static (DaemonKey, Dictionary<string, string>) Own(string name) => (
         new DaemonKey("mon", name),
-        new Dictionary<string, string> { ["ceph_version"] = Version, ["mgrp_command_table"] = "any beacon", ["mgrp_fencing"] = "term" });
+        new Dictionary<string, string> { ["ceph_version"] = Version, ["mgrp_fencing"] = "term" });
 }

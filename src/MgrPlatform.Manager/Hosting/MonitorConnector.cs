@@ -28,7 +28,6 @@ internal sealed class MonitorConnector(ManagerOptions options, MonitorClient mon
         // A manager that cannot listen must not become active, because the cluster would have no manager while it tries.
         await Place.CheckAsync(options.Transport, cancellationToken);
         var facts = await MonitorQueries.ReadFactsAsync(monitors, cancellationToken);
-        facts.RequireSupportedMonitors();
         Facts = facts.With(InstalledCeph.FindForModules(options.PluginPaths)?.Text);
     }
 

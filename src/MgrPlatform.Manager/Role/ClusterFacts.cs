@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using MgrPlatform.Client;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
 using MgrPlatform.Modules.Data.Backend;
@@ -10,12 +9,9 @@ namespace MgrPlatform.Manager.Role;
 /// <summary>Cluster facts from the monitors' metadata, and the metadata that this manager reports in turn.</summary>
 /// <param name="Version">As the monitors print it. A manager reports the version that it emulates.</param>
 /// <param name="Release">In lower case: <c>pacific</c>.</param>
-/// <param name="Monitors">From keys in <c>mon metadata</c> that Ceph's monitors do not have.</param>
+/// <param name="Monitors">From a key in <c>mon metadata</c> that Ceph's monitors do not have.</param>
 internal sealed record ClusterFacts(string Version, string Release, MonitorKind Monitors)
 {
-    public const string OutdatedMonitors = "a monitor runs a release of mgrp that is too old for this manager: it has no mgrp_fencing in "
-        + "'ceph mon metadata'. Upgrade the monitors first";
-
     /// <summary>Used when the monitors provide no metadata.</summary>
     public static readonly ClusterFacts Unknown = new(
         "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)", "pacific", MonitorKind.Ceph);
@@ -52,15 +48,6 @@ internal sealed record ClusterFacts(string Version, string Release, MonitorKind 
             ? this with { Version = build.Text, Release = build.ReleaseName }
             : this;
 
-    /// <exception cref="ClientException">A monitor is too old to fence a replaced manager.</exception>
-    public void RequireSupportedMonitors()
-    {
-        if (Monitors == MonitorKind.Outdated)
-        {
-            throw new ClientException(Errno.NotSupported, OutdatedMonitors);
-        }
-    }
-
     /// <summary>What <c>mgr metadata</c> shows for this manager.</summary>
     public ImmutableSortedDictionary<string, string> Describe(string productVersion, string addresses)
     {
@@ -74,20 +61,8 @@ internal sealed record ClusterFacts(string Version, string Release, MonitorKind 
         return metadata.ToImmutableSortedDictionary(StringComparer.Ordinal);
     }
 
-    private static MonitorKind KindOf(Dictionary<string, string> metadata)
-    {
-        if (metadata.ContainsKey("mgrp_fencing"))
-        {
-            return MonitorKind.Mgrp;
-        }
-
-        if (metadata.ContainsKey("mgrp_command_table"))
-        {
-            return MonitorKind.Outdated;
-        }
-
-        return MonitorKind.Ceph;
-    }
+    private static MonitorKind KindOf(Dictionary<string, string> metadata) =>
+        metadata.ContainsKey("mgrp_fencing") ? MonitorKind.Mgrp : MonitorKind.Ceph;
 
     private static string ReleaseIn(string version) => CephBuild.Parse(version)?.ReleaseName ?? Unknown.Release;
 }

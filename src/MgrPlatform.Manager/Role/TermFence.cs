@@ -90,12 +90,9 @@ internal sealed class TermFence
         }
 
         MonitorKind? receiver = target is { Type: "mon", Id.Length: 0 } ? _monitorKind() : null;
-        return receiver switch
-        {
-            MonitorKind.Mgrp => send(ManagerTerm.Of(activation).AddTo(text), cancellationToken),
-            MonitorKind.Outdated => Task.FromResult(CommandResult.Failure(Errno.NotSupported, ClusterFacts.OutdatedMonitors)),
-            _ => SendConfirmedAsync(async token => await send(text, token), receiver == MonitorKind.Ceph, timeout, cancellationToken),
-        };
+        return receiver == MonitorKind.Mgrp
+            ? send(ManagerTerm.Of(activation).AddTo(text), cancellationToken)
+            : SendConfirmedAsync(async token => await send(text, token), receiver == MonitorKind.Ceph, timeout, cancellationToken);
     }
 
     /// <summary>Sends messages that get no reply, such as orders to OSDs, after a confirmation of the role.</summary>

@@ -9,12 +9,8 @@ namespace MgrPlatform.Monitor.Configuration;
 internal static class MonitorMetadata
 {
     /// <summary>
-    /// An mgrp-only key. It informs managers that this monitor accepts the active manager's command table from any beacon.
-    /// </summary>
-    public const string TakesCommandTables = "mgrp_command_table";
-
-    /// <summary>
-    /// An mgrp-only key. It informs managers that this monitor rejects changes that carry an ended <see cref="ManagerTerm"/>.
+    /// An mgrp-only key. It informs managers that this monitor rejects changes that carry an ended <see cref="ManagerTerm"/>, and that it
+    /// accepts the active manager's command table from any beacon.
     /// </summary>
     public const string FencesManagers = "mgrp_fencing";
 
@@ -36,7 +32,6 @@ internal static class MonitorMetadata
             ["devices"] = string.Join(',', disks.Select(static disk => disk.Name)),
             [FencesManagers] = "term",
             [ProductVersion] = MonitorVersion.Product,
-            [TakesCommandTables] = "any beacon",
         };
         MonitorVersion.Write(metadata, MonitorVersion.Of(installed, Release.Pacific, MonitorVersion.Product));
         return metadata;

@@ -10,7 +10,7 @@ namespace MgrPlatform.Monitor.Daemon;
 /// </summary>
 internal sealed class OutdatedPeers
 {
-    public static readonly Version OldestSupported = new(0, 10, 0);
+    public static readonly Version OldestSupported = new(0, 11, 0);
 
     private readonly HashSet<string> _outdated = [];
 

@@ -130,7 +130,7 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
 
     private void Send(PendingRequest pending)
     {
-        var id = ++_lastId | ForwardRoute.SendsOwnMapsBit;
+        var id = ++_lastId;
         var session = pending.Operation.Session;
         _inFlight[id] = pending;
         monitor.SendToMonitor(monitor.LeaderName!, new MForward(

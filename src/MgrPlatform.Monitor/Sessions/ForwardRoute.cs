@@ -3,8 +3,4 @@ namespace MgrPlatform.Monitor.Sessions;
 /// <summary>The return route for the reply to a forwarded request.</summary>
 /// <param name="Address">The address of the monitor that forwarded the request.</param>
 /// <param name="ForwardId">That monitor's ID for the request.</param>
-public sealed record ForwardRoute(string Address, ulong ForwardId)
-{
-    /// <summary>Set in every forward ID. Without it, a leader of 0.10.0 would send OSD maps that the peon has in its own store.</summary>
-    internal const ulong SendsOwnMapsBit = 1UL << 63;
-}
+public sealed record ForwardRoute(string Address, ulong ForwardId);

@@ -80,7 +80,7 @@ internal sealed class MockMonitor(string module) : MockDaemon(EntityType.Monitor
     {
         ["mgr", "stat"] => $$"""{"epoch":{{_mgrMap.Epoch}}}""",
         ["mon", "metadata"] => """
-            [{"name":"a","ceph_version":"ceph version 20.2.4 (0) tentacle (stable)","mgrp_command_table":"1","mgrp_fencing":"term"}]
+            [{"name":"a","ceph_version":"ceph version 20.2.4 (0) tentacle (stable)","mgrp_fencing":"term"}]
             """,
         [_, "metadata"] => "[]",
         ["config-key" or "config", ..] => "{}",

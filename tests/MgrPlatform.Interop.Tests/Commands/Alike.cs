@@ -13,7 +13,7 @@ internal static partial class Alike
     private static readonly string[] OfTheHost =
     [
         "container_name", "container_image", "device_ids", "device_paths", "devices", "feature_map",
-        "mgrp_command_table", "mgrp_fencing", "mgrp_version",
+        "mgrp_fencing", "mgrp_version",
     ];
 
     // mgrp monitors also list always-on modules for the managers of releases that 16.2 does not know.

@@ -46,17 +46,6 @@ public sealed class TermFenceTests
         Assert.Empty(_confirmations);
     }
 
-    [Fact]
-    public void No_change_is_sent_to_mgrp_monitors_without_fencing()
-    {
-        _kind = MonitorKind.Outdated;
-
-        Send("osd set", "noout");
-
-        Assert.Empty(_sent);
-        Assert.Equal([-Errno.NotSupported], _results);
-    }
-
     [Theory]
     [InlineData("config-key set", "mgr/m/7", "", false)]
     [InlineData("config-key set", "mgr/.schedules/m/s/pause", "", false)]

@@ -6,8 +6,8 @@ namespace MgrPlatform.Monitor.Tests.Daemon;
 public sealed class OutdatedPeersTests
 {
     [Theory]
-    [InlineData("a", "0.9.0", "runs mgrp 0.9.0")]
-    [InlineData("c", "0.9.0", "runs mgrp 0.9.0")]
+    [InlineData("a", "0.10.0", "runs mgrp 0.10.0")]
+    [InlineData("c", "0.10.0", "runs mgrp 0.10.0")]
     [InlineData("c", "", "runs an early release of mgrp")]
     public void A_monitor_that_is_too_old_is_refused_with_the_remedy_and_joins_once_it_is_upgraded(string old, string version, string text)
     {
@@ -23,10 +23,10 @@ public sealed class OutdatedPeersTests
         Assert.Equal(0, cluster.Connect("b").Run("config-key set", "key", "k", "val", "v").Code);
         var refusal = reports.Find(report => report.StartsWith($"mon.{old} at ", StringComparison.Ordinal));
         Assert.Contains(text, refusal, StringComparison.Ordinal);
-        Assert.Contains("Upgrade all monitors to 0.10.0 first, or stop all monitors", refusal, StringComparison.Ordinal);
+        Assert.Contains("Upgrade all monitors to 0.11.0 first, or stop all monitors", refusal, StringComparison.Ordinal);
 
         cluster.Kill(old);
-        cluster.Restart(old, "0.10.0");
+        cluster.Restart(old, "0.11.0");
         cluster.Until(() => cluster.Monitors[old].Context.Quorum.Count == 3);
     }
 }

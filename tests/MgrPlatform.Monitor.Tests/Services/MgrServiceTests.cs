@@ -111,8 +111,8 @@ public sealed class MgrServiceTests
 
     [Fact]
     public void Monitor_metadata_advertises_live_command_table_updates() =>
-        // Spelled out: a contract between two rooms that do not know each other.
-        Assert.Equal("any beacon", MonitorMetadata.OfThisHost(EntityAddressVector.Empty, [])["mgrp_command_table"]);
+        // The manager's project has its own copy of this key.
+        Assert.Equal("term", MonitorMetadata.OfThisHost(EntityAddressVector.Empty, [])["mgrp_fencing"]);
 
     [Fact]
     public void The_command_table_of_a_standby_is_ignored()

@@ -87,7 +87,7 @@ internal static class MgrBeacons
     private static MgrMap ApplyActive(MgrMap map, MMgrBeacon beacon, ref BeaconVerdict verdict)
     {
         // Ceph's monitors accept a command table only in the beacon that changes "available". mgrp monitors accept it in any (see
-        // MonitorMetadata.TakesCommandTables), so that a manager need not become unavailable for a newly loaded module.
+        // MonitorMetadata.FencesManagers), so that a manager need not become unavailable for a newly loaded module.
         var flips = map.Available != beacon.Available;
         verdict = verdict with
         {
