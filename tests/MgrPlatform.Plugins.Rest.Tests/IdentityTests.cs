@@ -74,22 +74,21 @@ public sealed class IdentityTests
         Assert.Contains("expired at 20", problem, StringComparison.Ordinal);
     }
 
-    /// <summary>Version 0.10.0 knows no identity and no administrator of a module, and only its keys for a module expire.</summary>
     [Theory]
-    [InlineData("{}", "keys/red")]
-    [InlineData("""{"identity": "red", "read_only": true}""", "read-only-keys/red")]
-    [InlineData("""{"module": "quotas", "expires": "1d"}""", "module-keys/red")]
-    [InlineData("""{"expires": "1d"}""", "keys-v2/red")]
-    [InlineData("""{"expires": "1d", "read_only": true}""", "keys-v2/red")]
-    [InlineData("""{"module": "quotas", "identity": "blue"}""", "keys-v2/red")]
-    [InlineData("""{"admin_of": "quotas"}""", "keys-v2/red")]
-    public async Task An_older_version_finds_only_the_keys_that_it_can_enforce(string arguments, string place)
+    [InlineData("{}")]
+    [InlineData("""{"identity": "red", "read_only": true}""")]
+    [InlineData("""{"module": "quotas", "expires": "1d"}""")]
+    [InlineData("""{"expires": "1d"}""")]
+    [InlineData("""{"expires": "1d", "read_only": true}""")]
+    [InlineData("""{"module": "quotas", "identity": "blue"}""")]
+    [InlineData("""{"admin_of": "quotas"}""")]
+    public async Task Every_new_key_is_stored_in_format_2(string arguments)
     {
         await using var rest = await StartAsync();
 
         await CreateAsync(rest, "red", arguments);
 
-        Assert.Equal([place], rest.Host.Store.Keys.Where(static key => key.EndsWith("/red", StringComparison.Ordinal)));
+        Assert.Equal(["keys-v2/red"], rest.Host.Store.Keys.Where(static key => key.EndsWith("/red", StringComparison.Ordinal)));
     }
 
     [Theory]

@@ -181,7 +181,7 @@ public sealed class ModuleKeyTests
 
         await rest.Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = "red", ["module"] = "idle" });
 
-        Assert.Contains("module-keys/red", rest.Host.Store.Keys);
+        Assert.Contains("keys-v2/red", rest.Host.Store.Keys);
     }
 
     [Theory]
@@ -200,19 +200,6 @@ public sealed class ModuleKeyTests
         Assert.Matches("no key was created.*list of modules.*too slow", reply.Status);
         Assert.DoesNotContain(rest.Host.Store.Keys, static key => key.EndsWith("/red", StringComparison.Ordinal));
         Assert.True((await rest.Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = "red" })).IsSuccess);
-    }
-
-    /// <summary>Versions up to 0.9.0 look for a key only under <c>keys/</c> and <c>read-only-keys/</c>.</summary>
-    [Fact]
-    public async Task The_key_is_stored_only_where_earlier_versions_do_not_look()
-    {
-        await using var rest = await StartAsync();
-        var before = rest.Host.Store.Keys.ToList();
-
-        await CreateAsync(rest, "red");
-        await CreateAsync(rest, "blue", new() { ["read_only"] = true });
-
-        Assert.Equal(["module-keys/blue", "module-keys/red"], rest.Host.Store.Keys.Except(before).Order(StringComparer.Ordinal));
     }
 
     [Theory]

@@ -4,19 +4,16 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Plugins.Rest.Keys;
 
-/// <summary>
-/// An API key as it is stored. A key goes under the oldest prefix whose readers enforce all its limits. It therefore keeps working on an
-/// older manager if it can, and that manager never mistakes it for a key with more rights or with another identity.
-/// </summary>
+/// <summary>An API key as it is stored. Keys are written in format 2, and read under every prefix that a release has used.</summary>
 internal sealed record KeyRecord(KeyHash Hash, string Created, KeyGrant Grant)
 {
     private const string FullPrefix = "keys/";
     private const string ReadOnlyPrefix = "read-only-keys/";
-    private const string ModulePrefix = "module-keys/"; // Format 1, since 0.10.0.
-    private const string GeneralPrefix = "keys-v2/"; // Format 2, since 0.11.0.
+    private const string ModulePrefix = "module-keys/"; // Format 1.
+    private const string GeneralPrefix = "keys-v2/"; // Format 2.
     private const int MaxIterations = 1_000_000;
 
-    /// <summary>An older version can create a key with the name of one that it does not see. The first one then hides the others.</summary>
+    /// <summary>An older version may have stored a key with the name of one that it did not see. The first one hides the others.</summary>
     public static IReadOnlyList<string> Prefixes { get; } = [FullPrefix, ReadOnlyPrefix, ModulePrefix, GeneralPrefix];
 
     public static string? Stamp(DateTimeOffset? time) =>
@@ -45,39 +42,24 @@ internal sealed record KeyRecord(KeyHash Hash, string Created, KeyGrant Grant)
     /// <summary>The key and the value in the module's store.</summary>
     public (string Place, string Record) Write(string name)
     {
-        var prefix = Grant switch
-        {
-            _ when Grant.Identity != name => GeneralPrefix,
-            { Scope.IsAdmin: false } => ModulePrefix,
-            { Scope: null, Expires: null } => Grant.IsReadOnly ? ReadOnlyPrefix : FullPrefix,
-            _ => GeneralPrefix,
-        };
         var record = new JsonObject
         {
             ["created"] = Created,
             ["salt"] = Convert.ToBase64String(Hash.Salt),
             ["hash"] = Convert.ToBase64String(Hash.Hash),
             ["iterations"] = Hash.Iterations,
+            ["read_only"] = Grant.IsReadOnly,
+            ["expires"] = Stamp(Grant.Expires),
+            ["format"] = 2,
+            ["identity"] = Grant.Identity,
+            ["scope"] = Grant.Scope switch { null => "cluster", { IsAdmin: true } => "module_admin", _ => "module" },
         };
         if (Grant.Scope is { } scope)
         {
             (record["module"], record["path_prefix"]) = (scope.Module, scope.PathPrefix);
         }
 
-        if (prefix is ModulePrefix or GeneralPrefix)
-        {
-            record["read_only"] = Grant.IsReadOnly;
-            record["expires"] = Stamp(Grant.Expires);
-            record["format"] = prefix == ModulePrefix ? 1 : 2;
-        }
-
-        if (prefix == GeneralPrefix)
-        {
-            record["identity"] = Grant.Identity;
-            record["scope"] = Grant.Scope switch { null => "cluster", { IsAdmin: true } => "module_admin", _ => "module" };
-        }
-
-        return (prefix + name, record.ToJsonString());
+        return (GeneralPrefix + name, record.ToJsonString());
     }
 
     private static KeyGrant? ReadGrant(string prefix, string name, JsonElement record)
