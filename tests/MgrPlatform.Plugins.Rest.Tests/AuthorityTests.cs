@@ -133,6 +133,24 @@ public sealed class AuthorityTests
         await ConnectAsync(rest, "127.0.0.3", trusted);
     }
 
+    [Fact]
+    public async Task The_certificate_and_its_key_are_stored_together_and_after_the_CA()
+    {
+        var beforeKey = Store.Empty;
+        var (replaced, _) = await RunAsync([], change: setup => setup.BeforeStoreWrite = key =>
+        {
+            beforeKey = key == "key" ? setup.Store.ToImmutableDictionary() : beforeKey;
+            return Task.CompletedTask;
+        });
+        Assert.DoesNotContain("crt", beforeKey.Keys);
+        var (successor, trusted) = await RunAsync(beforeKey);
+
+        // ceph-mon has accepted the transaction of the replaced manager late.
+        await using var rest = await StartAsync(successor.SetItem("crt", replaced["crt"]).SetItem("key", replaced["key"]));
+
+        await ConnectAsync(rest, "127.0.0.1", trusted);
+    }
+
     [Theory]
     [InlineData("crt", false)]
     [InlineData("key", true)]

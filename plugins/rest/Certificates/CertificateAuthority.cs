@@ -81,8 +81,6 @@ internal sealed class CertificateAuthority
         using var issuer = X509Certificate2.CreateFromPem(_pem.Chain, _pem.Key);
         using var key = issuer.GetECDsaPrivateKey()!;
 
-        // The subject must not have the organization of the self-signed certificate. A manager of 0.10.0 would take that for its own
-        // work, and replace it with a self-signed certificate when it misses a name.
         var request = new CertificateRequest(new X500DistinguishedName("CN=mgrp rest API"), serverKey, HashAlgorithmName.SHA256);
         ServerProfile.AddTo(request, names);
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(serverKey, false));

@@ -12,8 +12,9 @@ namespace MgrPlatform.Plugins.Rest.Certificates;
 /// so a manager never changes what clients trust because of what another version has written.
 /// </summary>
 /// <remarks>
-/// The keys are written one at a time, in the order CA, certificate, private key. A private key without a certificate therefore means
-/// that the operator has removed the certificate. A transaction would keep a manager of 0.10.0 from starting the module.
+/// A new certificate and its private key are one transaction, so a private key without a certificate means that the operator has removed
+/// the certificate. The CA is stored before that transaction. ceph-mon can accept a late transaction of a replaced manager, and one with
+/// its own CA would replace the CA that clients already trust.
 /// </remarks>
 internal sealed class GeneratedCertificate(ModuleHost host, ILogger log)
 {
@@ -24,7 +25,7 @@ internal sealed class GeneratedCertificate(ModuleHost host, ILogger log)
     // Clients need the new file after this renewal, so it happens late.
     private static readonly TimeSpan RenewSelfSignedBefore = TimeSpan.FromDays(30);
 
-    // Long before a manager of 0.10.0 would replace the certificate with a self-signed one.
+    // Clients do not notice this renewal, so it happens early.
     private static readonly TimeSpan RenewBefore = TimeSpan.FromDays(180);
     private static readonly TimeSpan RenewalTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CreationTimeout = TimeSpan.FromSeconds(30);
@@ -153,19 +154,27 @@ internal sealed class GeneratedCertificate(ModuleHost host, ILogger log)
         }
 
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        await IssueAsync(new PublicKey(key), names, kept: []);
-        await host.Store.SetAsync(PrivateKeyKey, key.ExportPkcs8PrivateKeyPem(), CancellationToken.None);
+        var chain = await SignAsync(new PublicKey(key), names, kept: []);
+        await host.Store.TransactAsync(
+            async store =>
+            {
+                await store.SetAsync(CertificateKey, chain, CancellationToken.None);
+                await store.SetAsync(PrivateKeyKey, key.ExportPkcs8PrivateKeyPem(), CancellationToken.None);
+            },
+            CancellationToken.None);
     }
 
-    private async Task IssueAsync(PublicKey key, ServerNames names, string[] kept)
+    private async Task IssueAsync(PublicKey key, ServerNames names, string[] kept) =>
+        await host.Store.SetAsync(CertificateKey, await SignAsync(key, names, kept), CancellationToken.None);
+
+    private async Task<string> SignAsync(PublicKey key, ServerNames names, string[] kept)
     {
         var authority = FindIssuerKey() is { } issuer
             ? CertificateAuthority.Find(host.Store, issuer) ?? throw new UnusableSettingsException(
                 $"its CA in mgr/rest/{issuer} is missing, damaged or of a later format; restore that key or upgrade mgrp, "
                     + "or replace the CA with 'ceph config-key rm mgr/rest/crt'")
             : await FindOrCreateAuthorityAsync();
-        var chain = authority.Issue(key, [.. names.Required, .. await ListManagersAsync(), .. kept], host.Time.GetUtcNow());
-        await host.Store.SetAsync(CertificateKey, chain, CancellationToken.None);
+        return authority.Issue(key, [.. names.Required, .. await ListManagersAsync(), .. kept], host.Time.GetUtcNow());
     }
 
     /// <summary>Clients trust this very certificate, so it is replaced only if it expires or lacks the active manager's address.</summary>

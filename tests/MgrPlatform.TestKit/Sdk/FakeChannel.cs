@@ -54,9 +54,15 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
             throw new ModuleCallException(-ErrorCode.AccessDenied, $"the manifest does not allow {method}");
         }
 
-        if (method == "set_store")
+        var writes = method switch
         {
-            await setup.BeforeStoreWrite(Text(parameters, "key"));
+            "set_store" => [Text(parameters, "key")],
+            "end_transaction" => WritesOf(parameters).Select(static write => write.Key),
+            _ => [],
+        };
+        foreach (var key in writes)
+        {
+            await setup.BeforeStoreWrite(key);
         }
 
         JsonNode reply;
@@ -91,6 +97,8 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
     }
 
     private static string Text(JsonObject parameters, string name) => (string?)parameters[name] ?? "";
+
+    private static JsonObject WritesOf(JsonObject parameters) => parameters["writes"]?.AsObject() ?? [];
 
     private static string SeriesKey(JsonNode series) => $"{series["name"]}{series["labels"]!.ToJsonString()}";
 
@@ -143,6 +151,11 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
                 break;
             case "set_store":
                 Store("store", setup.Store, Text(parameters, "key"), (string?)parameters["value"]);
+                break;
+            case "begin_transaction":
+                return new JsonObject { ["transaction"] = 1 };
+            case "end_transaction":
+                WritesOf(parameters).ToList().ForEach(write => Store("store", setup.Store, write.Key, (string?)write.Value));
                 break;
             case "set_health_checks":
                 Health = parameters["checks"]!.AsObject()
