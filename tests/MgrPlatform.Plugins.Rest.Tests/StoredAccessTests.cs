@@ -48,6 +48,23 @@ public sealed class StoredAccessTests
         Assert.Equal(HttpStatusCode.OK, (await rest.SendAsync("GET", "session")).Status);
     }
 
+    [Theory]
+    [InlineData("keys/old", false)]
+    [InlineData("read-only-keys/old", true)]
+    public async Task A_stored_key_without_a_format_keeps_its_rights_until_it_is_deleted(string place, bool isReadOnly)
+    {
+        await using var rest = await StartAsync(setup => setup.Store[place] = """
+            {"created":"2026-01-01T00:00:00Z","salt":"c2FsdA==","hash":"47PBxHT28nFKexBiI5izskR4oQ2j2Bv1i3QL/DcxL7E=","iterations":20000}
+            """);
+        var client = rest.ClientWith("old:sample");
+
+        var session = JsonNode.Parse(await client.GetStringAsync("session", TestContext.Current.CancellationToken))!;
+        await rest.Host.CommandAsync("auth_key_delete", new JsonObject { ["key_name"] = "old" });
+
+        Assert.Equal(isReadOnly, (bool)session["read_only"]!);
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(client, "session"));
+    }
+
     [Fact]
     public async Task Damaged_keys_are_named_and_refused_and_the_others_work()
     {

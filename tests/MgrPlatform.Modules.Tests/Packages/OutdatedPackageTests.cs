@@ -56,6 +56,7 @@ public sealed class OutdatedPackageTests
 
     [Theory]
     [InlineData("", true)]
+    [InlineData(""" "level": "0.9" """, true)]
     [InlineData(Outdated, false)]
     public async Task The_same_version_can_be_packed_again_only_if_that_changes_no_behavior(string fields, bool isAccepted)
     {
