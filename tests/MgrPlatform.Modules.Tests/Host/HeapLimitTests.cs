@@ -138,6 +138,32 @@ public sealed class HeapLimitTests
         Assert.True((await test.CallAsync("evil net reserve")).IsSuccess);
     }
 
+    /// <summary>A quarter of the PGs and of the memory for which the manual makes this promise.</summary>
+    [Fact]
+    [Trait("tier", "slow")]
+    public async Task A_dotnet_module_reads_a_pg_dump_of_almost_a_third_of_its_memory_limit()
+    {
+        const int Pgs = 131_072 / 4;
+        var pg = $"{{{string.Join(',', Enumerable.Range(0, 98).Select(static field => $"\"num_objects_{field:000}\":12345"))}}}";
+        var built = await BuiltGreeter.BuildAsync("evil_net", "v1");
+        await using var test = await TestModuleHost.StartAsync((plugins, backend) =>
+        {
+            BuiltGreeter.Install(built, "evil_net", plugins);
+            TestModules.Place("evil_net", plugins, "child", static manifest =>
+            {
+                manifest["limits"] = new JsonObject { ["memory_mib"] = 1024 / 4 };
+                manifest["capabilities"] = new JsonObject { ["documents"] = new JsonArray("pg_dump") };
+            });
+            backend.Publish("pg_dump", $$"""{"pg_stats":[{{string.Join(',', Enumerable.Repeat(pg, Pgs))}}]}""");
+            backend.Enable("evil_net");
+        });
+        await test.UntilRunningAsync("evil_net");
+
+        var result = await test.CallAsync("evil net pgs");
+
+        Assert.Equal(("", $"{Pgs}"), (result.Status, result.OutputText.Trim()));
+    }
+
     private static async Task<int> HeapMibAsync(TestModuleHost test) =>
         int.Parse((await test.CallAsync("heap")).OutputText, CultureInfo.InvariantCulture);
 

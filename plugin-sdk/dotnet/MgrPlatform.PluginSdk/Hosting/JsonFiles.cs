@@ -32,7 +32,7 @@ internal static class JsonFiles
     {
         if (text.Length < IdleMemory.LargeBytes)
         {
-            return JsonElement.Parse(text);
+            return ParseInPlace(text);
         }
 
         IdleMemory.Watch(text);
@@ -48,6 +48,10 @@ internal static class JsonFiles
             }
         }
     }
+
+#pragma warning disable CA2026 // JsonElement.Parse would copy the text and the index, and so need twice the memory.
+    private static JsonElement ParseInPlace(byte[] text) => JsonDocument.Parse(text).RootElement;
+#pragma warning restore CA2026
 
     /// <summary>
     /// The parser rounds its buffers up to a power of two. The unused part counts against the heap limit, although it takes no memory.
@@ -90,7 +94,7 @@ internal static class JsonFiles
         {
             try
             {
-                root = JsonElement.Parse(text);
+                root = ParseInPlace(text);
             }
             catch (Exception error)
             {

@@ -62,6 +62,10 @@ public sealed class Evil : MgrModule
     [ModuleCommand("evil net reserve", Permission = "r", Description = "Allocate 300 MiB on the heap without touching them")]
     public string Reserve() => GC.AllocateUninitializedArray<byte>(300 << 20).Length.ToString();
 
+    [ModuleCommand("evil net pgs", Permission = "r", Description = "Read all of pg_dump, and count its PGs")]
+    public async Task<int> CountPgsAsync(CancellationToken ct) =>
+        (await Host.GetAsync("pg_dump", ct))!.Root.GetProperty("pg_stats").GetArrayLength();
+
     [ModuleCommand("evil net log", Permission = "r", Description = "Write 100 MB of log")]
     public string LogFlood()
     {
