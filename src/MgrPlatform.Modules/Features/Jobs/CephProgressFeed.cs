@@ -12,7 +12,7 @@ namespace MgrPlatform.Modules.Features.Jobs;
 /// <summary>Copies jobs to Ceph's <c>progress</c> module, because <c>ceph progress</c> lists only that module's events.</summary>
 internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver, HostSignals signals) : IHostFeature
 {
-    private ImmutableList<JobStatus> _sent = [];
+    private ModuleJobs _sent = ModuleJobs.Empty;
     private int _run;
     private Task _sending = Task.CompletedTask;
 
@@ -22,8 +22,16 @@ internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver
 
     private static bool IsShown(JobStatus status) => status.Job is { IsFinished: false, Progress: not null };
 
+    private static async Task SendChangesAsync(ModuleAgent progress, ModuleJobs before, ModuleJobs jobs, CancellationToken stopping)
+    {
+        foreach (var module in jobs.FindChangedSince(before))
+        {
+            await SendAsync(progress, before.Of(module), jobs.Of(module), stopping);
+        }
+    }
+
     private static async Task SendAsync(
-        ModuleAgent progress, ImmutableList<JobStatus> before, ImmutableList<JobStatus> jobs, CancellationToken stopping)
+        ModuleAgent progress, ImmutableArray<JobStatus> before, ImmutableArray<JobStatus> jobs, CancellationToken stopping)
     {
         foreach (var status in jobs.Where(IsShown).Except(before))
         {
@@ -32,7 +40,7 @@ internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver
 
         foreach (var id in before.Where(IsShown).Select(EventId).Except(jobs.Where(IsShown).Select(EventId)))
         {
-            var phase = jobs.Find(status => EventId(status) == id)?.Job.Phase;
+            var phase = jobs.FirstOrDefault(status => EventId(status) == id)?.Job.Phase;
             await (phase == JobRecord.Done
                 ? CallAsync(progress, "complete", [id], stopping)
                 : CallAsync(progress, "fail", [id, phase ?? "stopped"], stopping));
@@ -69,11 +77,11 @@ internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver
         }
 
         // A new run of that module knows no events.
-        var before = run.Number == _run ? _sent : [];
+        var before = run.Number == _run ? _sent : ModuleJobs.Empty;
         (_sent, _run) = (driver.Current, run.Number);
         if (_sent != before)
         {
-            _sending = SendAsync(agent, before, _sent, signals.Stopping);
+            _sending = SendChangesAsync(agent, before, _sent, signals.Stopping);
         }
     }
 }

@@ -12,11 +12,11 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>Drives one <see cref="JobMachine"/> for each module that has jobs. Thread-safe.</summary>
-internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncDisposable
+internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModuleWork, IAsyncDisposable
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly Dictionary<JobRequest, TaskCompletionSource<CommandResult>> _replies = new(ReferenceEqualityComparer.Instance);
     private readonly HostEnvironment _env;
     private readonly ModuleDirectory _modules;
@@ -28,8 +28,9 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
     private readonly CancellationToken _stopping;
     private readonly StatisticsGate _statistics;
     private readonly WorkLoop _loop;
-    private volatile ImmutableList<JobStatus> _current = [];
-    private volatile ImmutableList<string> _storeErrors = [];
+    private volatile ModuleJobs _current = ModuleJobs.Empty;
+    private volatile ImmutableSortedDictionary<string, string> _storeErrors =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
     public JobDriver(
         HostEnvironment env, ModuleDirectory modules, ModuleRegistry registry, JobCaller caller, ActionLog actions, ModuleModes modes,
@@ -44,14 +45,18 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
         _signals = signals;
         _stopping = signals.Stopping;
         _statistics = new StatisticsGate(env.Backend);
-        _loop = new WorkLoop(env, TickAll, error => Failed(env.Logger, error));
+        _loop = new WorkLoop(env, this, error => Failed(env.Logger, error));
     }
 
     /// <summary>The jobs of the enabled modules. It is the same instance until one of them changes.</summary>
-    public ImmutableList<JobStatus> Current => _current;
+    public ModuleJobs Current => _current;
 
     /// <summary>What blocks jobs outside their modules, for the health check.</summary>
-    public IEnumerable<string> Problems => _loop.StalledOn is null ? _storeErrors : ["All jobs are stalled; restart the manager"];
+    public IEnumerable<string> Problems => _loop.StalledOn is null ? _storeErrors.Values : ["All jobs are stalled; restart the manager"];
+
+    IEnumerable<string> IModuleWork.Modules => _modules.All.Select(static agent => agent.Name).Union(_entries.Keys);
+
+    bool IModuleWork.IsFlushed => _entries.Count == 0;
 
     public void Register(FeatureRegistry registry)
     {
@@ -60,15 +65,9 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
         registry.BackgroundWork.Add(this);
         registry.TimedWork.Add(() => _loop.AskAsync(FindNextDue));
         registry.AfterDrain.Add(_loop.FlushAsync);
-        registry.ModuleChanged += _ => _loop.Wake();
+        registry.ModuleChanged += agent => _loop.Wake(agent.Name);
         registry.RunStarted += _loop.Wake;
-        registry.StoreChanged += keys =>
-        {
-            if (keys.Any(static key => key.StartsWith(JobStore.Prefix, StringComparison.Ordinal) || ModuleModes.IsModeKey(key)))
-            {
-                _loop.Wake();
-            }
-        };
+        registry.StoreChanged += OnStoreChanged;
     }
 
     public IEnumerable<string> FindFailing(ModuleAgent agent) =>
@@ -77,9 +76,9 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
     public bool IsHeldBack(ModuleAgent agent) =>
         new StatisticsGate(_env.Backend).IsCollecting() && Peek(agent.Name).Exists(static job => job.IsActive);
 
-    public Task<bool> IsSettledAsync(string module) => _loop.AskAsync(() =>
+    public Task<bool> IsSettledAsync(string module) => _loop.AskAsync(module, () =>
     {
-        TickAll(); // Drops the machine of a disabled module, with its copy of the jobs.
+        _ = Tick(module); // Drops the machine of a disabled module, with its copy of the jobs.
         return _entries.GetValueOrDefault(module)?.Machine.IsSettled ?? true;
     });
 
@@ -102,7 +101,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
         }
 
         var reply = new TaskCompletionSource<CommandResult>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _loop.Post(() =>
+        _loop.Post(module, () =>
         {
             _replies.Add(request, reply);
             Step(EntryFor(module), new JobInput.Requested(request));
@@ -117,7 +116,47 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
         }
     }
 
+    public TimeSpan? Tick(string module)
+    {
+        var entry = _entries.GetValueOrDefault(module);
+        if (entry is null && IsEnabled(module) && _modules.Find(module) is not null && new JobStore(_env.Backend, module).HasUnknownJobs)
+        {
+            entry = EntryFor(module);
+        }
+
+        if (entry is null)
+        {
+            return null;
+        }
+
+        if (entry.Machine.IsSettled && !IsEnabled(module))
+        {
+            _entries.Remove(module); // 'module purge' may now delete its records.
+            Publish(module, storeError: null);
+            return null;
+        }
+
+        Step(entry, entry.Machine.IsSettled && entry.Store.HasUnknownJobs ? new JobInput.Outdated() : new JobInput.Tick());
+        Publish(module, entry.Machine.StoreError);
+        return FindWait(entry);
+    }
+
     public ValueTask DisposeAsync() => _loop.DisposeAsync();
+
+    private void OnStoreChanged(ImmutableArray<string> keys)
+    {
+        foreach (var key in keys)
+        {
+            if (key.StartsWith(JobStore.Prefix, StringComparison.Ordinal))
+            {
+                _loop.Wake(key[JobStore.Prefix.Length..].Split('/')[0]);
+            }
+            else if (ModuleModes.IsModeKey(key))
+            {
+                _loop.Wake();
+            }
+        }
+    }
 
     private List<JobRecord> Peek(string module) => new JobStore(_env.Backend, module).Peek();
 
@@ -156,39 +195,13 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
 
     private DateTimeOffset? FindNextDue()
     {
-        TickAll();
+        _loop.TickAll();
         return _entries.Values.All(static entry => entry.Machine is { IsSettled: true, IsLoaded: true })
             ? _entries.Values.Where(entry => IsRunning(entry.Module)).Min(NextDueOf)
             : DateTimeOffset.MinValue;
     }
 
     private DateTimeOffset? NextDueOf(Entry entry) => entry.Machine.NextDue(_modes.IsObserved(entry.Module));
-
-    private void TickAll()
-    {
-        foreach (var agent in _modules.All.Where(agent => IsEnabled(agent.Name) && new JobStore(_env.Backend, agent.Name).HasUnknownJobs))
-        {
-            _ = EntryFor(agent.Name);
-        }
-
-        foreach (var entry in _entries.Values.ToList())
-        {
-            if (entry.Machine.IsSettled && !IsEnabled(entry.Module))
-            {
-                _entries.Remove(entry.Module); // 'module purge' may now delete its records.
-                continue;
-            }
-
-            Step(entry, entry.Machine.IsSettled && entry.Store.HasUnknownJobs ? new JobInput.Outdated() : new JobInput.Tick());
-        }
-
-        _loop.WakeAfter(_entries.Values.Min(FindWait));
-        Publish();
-        if (_stopping.IsCancellationRequested && _entries.Count == 0)
-        {
-            _loop.MarkFlushed();
-        }
-    }
 
     /// <summary>Work that is overdue is polled, because no event announces that the statistics or the monitors are back.</summary>
     private TimeSpan? FindWait(Entry entry)
@@ -197,16 +210,16 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
         return entry.Machine is { IsLoaded: false } or { IsSettled: false } || wait <= TimeSpan.Zero ? JobMachine.RetryDelay : wait;
     }
 
-    private void Publish()
+    private void Publish(string module, string? storeError)
     {
-        _storeErrors = [.. _entries.Values
-            .Where(static entry => entry.Machine.StoreError is not null)
-            .Select(static entry => $"Module '{entry.Module}' cannot run its jobs: {entry.Machine.StoreError}")];
-        var jobs = _entries.Keys.Where(IsEnabled).SelectMany(StatusOf).ToImmutableList();
-        if (!jobs.SequenceEqual(_current))
+        var (jobs, errors) = (_current, _storeErrors);
+        _current = jobs.With(module, IsEnabled(module) ? [.. StatusOf(module)] : []);
+        _storeErrors = storeError is null
+            ? errors.Remove(module)
+            : errors.SetItem(module, $"Module '{module}' cannot run its jobs: {storeError}");
+        if (_current != jobs || _storeErrors != errors)
         {
-            _current = jobs;
-            _signals.Wake();
+            _signals.KeepPolling(); // A turn of the host's loop visits all modules, so the steps of jobs must not each cause one.
         }
     }
 
@@ -246,7 +259,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
                 : new JobInput.StoreFailed(CommandResult.Failure(Errno.InputOutput, $"reading or storing the jobs failed: {reason}"));
         }
 
-        _loop.Post(() => Step(entry, result));
+        _loop.Post(entry.Module, () => Step(entry, result));
     }
 
     private async Task<JobInput> ExecuteAsync(Entry entry, JobEffect effect, CancellationToken cancellationToken)

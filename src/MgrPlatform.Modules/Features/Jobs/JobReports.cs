@@ -20,14 +20,17 @@ internal sealed class JobReports(
     private static readonly MetricDeclaration StatusMetric =
         new("job_status", "gauge", "1 for the current status of each unfinished job", null, ["id", "status"], []);
 
-    private ImmutableList<JobStatus> _reported = [];
-    private List<string> _eventIds = [];
+    private ModuleJobs _reported = ModuleJobs.Empty;
 
     public void Register(FeatureRegistry registry)
     {
         registry.AddCheck(new("MGR_MODULE_JOB", "have a failing or blocked job"), () => driver.Problems.Concat(FindStuckJobs()));
         registry.AddStep("job reports", Report);
     }
+
+    private static string EventId(JobStatus status) => $"job/{status.Module}/{status.Job.Id}";
+
+    private static bool HasEvent(JobStatus status) => status.Job is { IsFinished: false, Progress: not null };
 
     /// <summary>The second line replaces the manager's bar, whose estimate would be wrong after a pause or a failover.</summary>
     private static ProgressEvent ToEvent(JobStatus status)
@@ -36,7 +39,7 @@ internal sealed class JobReports(
         string?[] parts = [status.StatusText, status.Percent, remaining, ModuleText.Cut(status.Note, MaxNoteLength)];
         var details = string.Join(", ", parts.Where(static part => !string.IsNullOrEmpty(part)));
         var title = ModuleText.OneLine(status.Job.Title);
-        return new ProgressEvent("", $"job/{status.Module}/{status.Job.Id}", title, status.Job.Progress ?? 0, AddToCephStatus: true)
+        return new ProgressEvent("", EventId(status), title, status.Job.Progress ?? 0, AddToCephStatus: true)
         {
             Bar = details,
         };
@@ -58,7 +61,7 @@ internal sealed class JobReports(
     }
 
     private IEnumerable<string> FindStuckJobs() =>
-        from status in driver.Current
+        from status in driver.Current.All
         where status.Job.IsActive
         let problem = FindProblem(status)
         where problem is not null
@@ -88,22 +91,26 @@ internal sealed class JobReports(
     private void Report()
     {
         var jobs = driver.Current;
-        if (jobs == _reported)
+        foreach (var module in jobs.FindChangedSince(_reported))
         {
-            return;
+            Report(module, _reported.Of(module), jobs.Of(module));
         }
 
-        var unfinished = jobs.FindAll(static status => !status.Job.IsFinished);
-        metrics.SetHostMetrics(unfinished.GroupBy(static status => status.Module).ToDictionary(static group => group.Key, ToMetrics));
+        _reported = jobs;
+    }
 
-        var events = unfinished.Where(static status => status.Job.Progress is not null).Select(ToEvent).ToList();
-        var ids = events.ConvertAll(static progress => progress.Id);
-        events.ForEach(backend.UpdateProgress);
-        foreach (var id in _eventIds.Except(ids))
+    private void Report(string module, ImmutableArray<JobStatus> before, ImmutableArray<JobStatus> jobs)
+    {
+        var unfinished = jobs.RemoveAll(static status => status.Job.IsFinished);
+        metrics.SetHostMetrics(module, unfinished.IsEmpty ? null : ToMetrics(unfinished));
+        foreach (var status in jobs.Where(HasEvent).Except(before))
+        {
+            backend.UpdateProgress(ToEvent(status));
+        }
+
+        foreach (var id in before.Where(HasEvent).Select(EventId).Except(jobs.Where(HasEvent).Select(EventId)))
         {
             backend.CompleteProgress(id);
         }
-
-        (_reported, _eventIds) = (jobs, ids);
     }
 }

@@ -17,7 +17,7 @@ internal sealed class ModuleMetrics(ModuleDirectory modules) : IHostFeature
     private readonly Lock _lock = new();
     private readonly DocumentSet _documents = new();
     private readonly ConditionalWeakTable<ModuleCalls, RunMetrics> _runs = [];
-    private Dictionary<string, RunMetrics> _ofHost = [];
+    private readonly Dictionary<string, RunMetrics> _ofHost = [];
     private long[]? _metricVersions;
 
     public void Register(FeatureRegistry registry)
@@ -34,12 +34,20 @@ internal sealed class ModuleMetrics(ModuleDirectory modules) : IHostFeature
                 + "new series are dropped");
     }
 
-    /// <summary>Replaces the metrics that the host adds to those of each running module.</summary>
-    public void SetHostMetrics(Dictionary<string, RunMetrics> byModule)
+    /// <summary>Replaces the metrics that the host adds to those of a running module. Null removes them.</summary>
+    public void SetHostMetrics(string module, RunMetrics? metrics)
     {
         lock (_lock)
         {
-            _ofHost = byModule;
+            if (metrics is null)
+            {
+                _ofHost.Remove(module);
+            }
+            else
+            {
+                _ofHost[module] = metrics;
+            }
+
             _metricVersions = null;
         }
     }

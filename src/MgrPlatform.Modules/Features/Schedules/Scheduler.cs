@@ -12,11 +12,12 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>Drives the schedules of all modules. One loop owns their machines; the methods are safe from any thread.</summary>
-internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncDisposable
+internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IModuleWork, IAsyncDisposable
 {
     private static readonly ScheduleSettings Inactive = new(null, IsReady: false);
 
-    private readonly Dictionary<(string Module, string Name), Entry> _entries = [];
+    /// <summary>By module, and then by the name of the schedule.</summary>
+    private readonly Dictionary<string, SortedDictionary<string, Entry>> _entries = new(StringComparer.Ordinal);
     private readonly HostEnvironment _env;
     private readonly ModuleDirectory _modules;
     private readonly WorkOptions _options;
@@ -25,7 +26,8 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
     private readonly CancellationToken _stopping;
     private readonly StatisticsGate _statistics;
     private readonly WorkLoop _loop;
-    private volatile ImmutableList<ScheduleStatus> _failing = [];
+    private volatile ImmutableSortedDictionary<string, List<ScheduleStatus>> _failing =
+        ImmutableSortedDictionary.Create<string, List<ScheduleStatus>>(StringComparer.Ordinal);
 
     public Scheduler(
         HostEnvironment env, WorkOptions options, ModuleDirectory modules, ActionTriggers triggers, HealthKeeper health,
@@ -38,7 +40,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         _health = health;
         _stopping = signals.Stopping;
         _statistics = new StatisticsGate(env.Backend);
-        _loop = new WorkLoop(env, TickAll, error => Failed(env.Logger, error));
+        _loop = new WorkLoop(env, this, error => Failed(env.Logger, error));
     }
 
     /// <summary>Null unless the loop is stuck.</summary>
@@ -56,6 +58,12 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         }
     }
 
+    IEnumerable<string> IModuleWork.Modules => _modules.All.Select(static agent => agent.Name).Union(_entries.Keys);
+
+    bool IModuleWork.IsFlushed => AllEntries.All(static entry => entry.Machine.IsSettled);
+
+    private IEnumerable<Entry> AllEntries => _entries.Values.SelectMany(static entries => entries.Values);
+
     /// <summary>Whole milliseconds, so that a module gets the same time as <c>due</c> and later as <c>previous</c>.</summary>
     private DateTimeOffset Now => DateTimeOffset.FromUnixTimeMilliseconds(_env.WorkNow().ToUnixTimeMilliseconds());
 
@@ -66,10 +74,11 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         registry.BackgroundWork.Add(this);
         registry.TimedWork.Add(FindNextDueAsync);
         registry.AfterDrain.Add(_loop.FlushAsync);
-        registry.AddCheck(new("MGR_MODULE_SCHEDULE", "have a failing schedule"), () => Stall is { } stall ? [stall] : _failing.Select(
-            static failing => $"Module '{failing.Module}' has a failing schedule '{failing.Declaration.Name}': {failing.Error}"));
-        registry.ModuleChanged += _ => Wake();
-        registry.RunStarted += Wake;
+        registry.AddCheck(new("MGR_MODULE_SCHEDULE", "have a failing schedule"), () => Stall is { } stall ? [stall] :
+            from failing in _failing.Values.SelectMany(static schedules => schedules)
+            select $"Module '{failing.Module}' has a failing schedule '{failing.Declaration.Name}': {failing.Error}");
+        registry.ModuleChanged += agent => _loop.Wake(agent.Name);
+        registry.RunStarted += _loop.Wake;
         registry.OptionsChanged += Wake;
         registry.StoreChanged += keys =>
         {
@@ -90,9 +99,9 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         agent.Declarations.All<ScheduleDeclaration>().Any() && new StatisticsGate(_env.Backend).IsCollecting();
 
     public Task<bool> IsSettledAsync(string module) =>
-        _loop.AskAsync(() => _entries.Values.All(entry => entry.Module != module || entry.Machine.IsSettled));
+        _loop.AskAsync(module, () => _entries.GetValueOrDefault(module)?.Values.All(static entry => entry.Machine.IsSettled) ?? true);
 
-    /// <summary>A module, an option or a pause has changed.</summary>
+    /// <summary>An option or a pause has changed.</summary>
     public void Wake() => _loop.Wake();
 
     public Task<List<ScheduleStatus>> ListAsync(IEnumerable<ModuleAgent> agents, CancellationToken cancellationToken)
@@ -102,7 +111,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
     }
 
     /// <returns>The run's error when it has ended, empty for a success. Null if a run is already requested or in progress.</returns>
-    public Task<Task<string>?> RequestAsync(string module, string name) => _loop.AskAsync(() =>
+    public Task<Task<string>?> RequestAsync(string module, string name) => _loop.AskAsync(module, () =>
     {
         var entry = EntryFor(module, name);
         if (entry.Machine.IsBusy)
@@ -116,7 +125,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
     });
 
     /// <returns>False when it is too late, because the run has started.</returns>
-    public Task<bool> WithdrawAsync(string module, string name, Task<string> request) => _loop.AskAsync(() =>
+    public Task<bool> WithdrawAsync(string module, string name, Task<string> request) => _loop.AskAsync(module, () =>
     {
         var entry = EntryFor(module, name);
         if (entry.Request?.Task != request)
@@ -131,30 +140,31 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
 
     private Task<DateTimeOffset?> FindNextDueAsync() => _loop.AskAsync(() =>
     {
-        TickAll();
-        var isBusy = _entries.Values.Any(entry => !entry.Machine.IsSettled || _statistics.IsCollecting());
-        return isBusy ? DateTimeOffset.MinValue : _entries.Values.Min(static entry => entry.Machine.WakeAt);
+        _loop.TickAll();
+        var isBusy = AllEntries.Any(entry => !entry.Machine.IsSettled || _statistics.IsCollecting());
+        return isBusy ? DateTimeOffset.MinValue : AllEntries.Min(static entry => entry.Machine.WakeAt);
     });
 
-    public ValueTask DisposeAsync() => _loop.DisposeAsync();
-
-    private void TickAll()
+    public TimeSpan? Tick(string module)
     {
-        foreach (var agent in _modules.All.Where(_ => _env.Options.RunsSchedules))
+        var run = _env.Options.RunsSchedules ? _modules.Find(module)?.Current : null;
+        foreach (var schedule in run?.Declarations.All<ScheduleDeclaration>() ?? [])
         {
-            foreach (var schedule in agent.Current?.Declarations.All<ScheduleDeclaration>() ?? [])
-            {
-                _ = EntryFor(agent.Name, schedule.Name);
-            }
+            _ = EntryFor(module, schedule.Name);
+        }
+
+        if (!_entries.TryGetValue(module, out var entries))
+        {
+            return null;
         }
 
         List<ScheduleStatus> failing = [];
-        foreach (var (key, entry) in _entries)
+        foreach (var entry in entries.Values.ToList())
         {
             var status = Step(entry, new ScheduleInput.Tick());
             if (status is not { IsEnabled: true } && entry.Machine.IsSettled)
             {
-                _entries.Remove(key);
+                entries.Remove(entry.Name);
             }
             else if (status is { IsFailing: true })
             {
@@ -162,21 +172,27 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
             }
         }
 
-        _failing = [.. failing.OrderBy(static status => $"{status.Module} {status.Declaration.Name}", StringComparer.Ordinal)];
-        _loop.WakeAfter(_entries.Values.Min(entry => entry.Fault is null ? entry.Machine.WakeAt : Now + WorkLoop.MaxSleep) - Now);
-        if (_stopping.IsCancellationRequested && _entries.Values.All(static entry => entry.Machine.IsSettled))
+        if (entries.Count == 0)
         {
-            _loop.MarkFlushed();
+            _entries.Remove(module);
         }
+
+        _failing = failing.Count == 0 ? _failing.Remove(module) : _failing.SetItem(module, failing);
+        return entries.Values.Min(entry => entry.Fault is null ? entry.Machine.WakeAt : Now + WorkLoop.MaxSleep) - Now;
     }
 
-    private Entry EntryFor(string module, string name) => _entries.GetValueOrDefault((module, name))
-        ?? (_entries[(module, name)] = new Entry(module, name, new ScheduleStore(_env.Backend, module, name)));
+    public ValueTask DisposeAsync() => _loop.DisposeAsync();
+
+    private Entry EntryFor(string module, string name)
+    {
+        var entries = _entries.GetValueOrDefault(module) ?? (_entries[module] = new(StringComparer.Ordinal));
+        return entries.GetValueOrDefault(name) ?? (entries[name] = new Entry(module, name, new ScheduleStore(_env.Backend, module, name)));
+    }
 
     private ScheduleStatus Listed(ModuleAgent agent, ScheduleDeclaration schedule)
     {
         var store = new ScheduleStore(_env.Backend, agent.Name, schedule.Name);
-        var entry = _entries.GetValueOrDefault((agent.Name, schedule.Name));
+        var entry = _entries.GetValueOrDefault(agent.Name)?.GetValueOrDefault(schedule.Name);
         return entry is { Fault: not null }
             ? FaultedStatus(entry, schedule)
             : StatusOf(agent, schedule, store, entry?.Machine.Record ?? store.Peek()) with { StoreError = entry?.Machine.StoreError };
@@ -274,7 +290,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
             }
         }
 
-        _loop.Post(() => Complete(entry, result));
+        _loop.Post(entry.Module, () => Complete(entry, result));
     }
 
     private async Task<ScheduleInput> StartAsync(Entry entry, ScheduleEffect.Start start) =>

@@ -102,7 +102,8 @@ internal sealed class FeatureRegistry(ICallGuard guard)
 
     public Action<ModuleCalls, ModuleDeclarations>? RunLoaded { get; set; }
 
-    public Action? RunStarted { get; set; }
+    /// <summary>Gets the module.</summary>
+    public Action<string>? RunStarted { get; set; }
 
     /// <summary>Gets the module and the run's number.</summary>
     public Action<string, int>? RunEnded { get; set; }

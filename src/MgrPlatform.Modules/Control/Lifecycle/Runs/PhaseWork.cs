@@ -53,7 +53,7 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
                     await ShutDownAsync(run, order);
                     break;
                 case RunPhase.Serving:
-                    shared.Features.RunStarted?.Invoke();
+                    shared.Features.RunStarted?.Invoke(run.Plugin.Name);
                     return;
                 case RunPhase.Killed:
                     run.Runner.Kill(run.Interruption ?? "it was stopped");
