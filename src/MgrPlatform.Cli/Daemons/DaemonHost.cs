@@ -1,12 +1,14 @@
 namespace MgrPlatform.Cli.Daemons;
 
-/// <summary>Runs the daemon of this process and reports its state to systemd.</summary>
+/// <summary>Runs the daemon of this process, reports its state to systemd, and warns if its last run crashed.</summary>
 internal static class DaemonHost
 {
     /// <param name="serve">Runs the daemon until its token is cancelled, and returns the exit code.</param>
-    public static async Task<int> RunAsync(Func<ServiceNotices, CancellationToken, Task<int>> serve, CancellationToken cancellationToken)
+    public static async Task<int> RunAsync(
+        RunMarker marker, Func<ServiceNotices, CancellationToken, Task<int>> serve, CancellationToken cancellationToken)
     {
-        using var notices = new ServiceNotices();
+        marker.Start();
+        using var notices = new ServiceNotices(marker.ConfirmStart);
         using var stopping = new CancellationTokenSource();
         await notices.StartAsync(CancellationToken.None);
         var serving = Task.Run(() => serve(notices, stopping.Token), CancellationToken.None);

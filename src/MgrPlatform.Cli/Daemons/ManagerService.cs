@@ -35,9 +35,16 @@ internal static class ManagerService
     };
 
     /// <param name="address">The value of <c>--address</c>, if given.</param>
-    public static Task<int> RunAsync(
-        ManagerOptions options, string? address, ILoggerProvider log, LogLevel level, CancellationToken cancellationToken) =>
-        DaemonHost.RunAsync((notices, stopping) => ServeAsync(options, address, log, level, notices, stopping), cancellationToken);
+    public static async Task<int> RunAsync(
+        ManagerOptions options, string? address, ILoggerProvider log, LogLevel level, CancellationToken cancellationToken)
+    {
+        var verbosity = new LogVerbosity(level);
+        using var loggers = new LoggerFactory([log], LogFilter.Of(verbosity));
+        return await DaemonHost.RunAsync(
+            new RunMarker(options.StateDirectory, $"{options.Configuration.Name}", loggers.CreateLogger<RunMarker>()),
+            (notices, stopping) => ServeAsync(options with { Verbosity = verbosity }, address, loggers, notices, stopping),
+            cancellationToken);
+    }
 
     private static async Task<string> StatusAsync(ManagerDaemon daemon, CancellationToken cancellationToken)
     {
@@ -50,28 +57,17 @@ internal static class ManagerService
     }
 
     private static async Task<int> ServeAsync(
-        ManagerOptions options,
-        string? address,
-        ILoggerProvider log,
-        LogLevel level,
-        ServiceNotices notices,
-        CancellationToken cancellationToken)
+        ManagerOptions options, string? address, ILoggerFactory loggers, ServiceNotices notices, CancellationToken cancellationToken)
     {
         ThreadPool.SetMinThreads(Threads, Threads);
         using var trimmer = new HeapTrimmer();
-        var verbosity = new LogVerbosity(level);
-        using var loggers = new LoggerFactory([log], LogFilter.Of(verbosity));
         using var fatal = new FatalErrors(loggers.CreateLogger<ManagerDaemon>());
         ManagerHost? host = null;
         try
         {
             var monitors = await MonitorHosts.FindAsync(options.Configuration, cancellationToken);
             var starting = ManagerHost.StartAsync(
-                options with
-                {
-                    ChooseAddress = find => ListenAddressChooser.Choose(address, find, monitors[0].EndPoint!),
-                    Verbosity = verbosity,
-                },
+                options with { ChooseAddress = find => ListenAddressChooser.Choose(address, find, monitors[0].EndPoint!) },
                 loggers,
                 cancellationToken);
             if (!await starting.CompletesWithinAsync(LoginTimeout, TimeProvider.System, CancellationToken.None))

@@ -5,7 +5,8 @@ using Microsoft.Extensions.Hosting;
 namespace MgrPlatform.Cli.Daemons;
 
 /// <summary>Reports this daemon's state to the service manager with the sd_notify(3) protocol.</summary>
-internal sealed class ServiceNotices : BackgroundService
+/// <param name="beforeReady">Called before each report that the daemon is ready.</param>
+internal sealed class ServiceNotices(Action beforeReady) : BackgroundService
 {
     public const string SocketVariable = "NOTIFY_SOCKET";
 
@@ -24,6 +25,7 @@ internal sealed class ServiceNotices : BackgroundService
     /// </param>
     public void ReportReady(Func<CancellationToken, Task<string>> askStatus)
     {
+        beforeReady();
         Notify("READY=1");
         _askStatus = askStatus;
     }

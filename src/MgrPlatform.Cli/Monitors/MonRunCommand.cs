@@ -100,7 +100,10 @@ internal static class MonRunCommand
 
     internal static Task<int> ServeAsync(
         MonitorDaemonOptions options, string adminSocket, ILoggerFactory loggers, TextWriter output, CancellationToken cancellationToken) =>
-        DaemonHost.RunAsync((notices, stopping) => ServeAsync(options, adminSocket, loggers, output, notices, stopping), cancellationToken);
+        DaemonHost.RunAsync(
+            new RunMarker(options.Directory.Path, $"mon.{options.Name}", loggers.CreateLogger<RunMarker>()),
+            (notices, stopping) => ServeAsync(options, adminSocket, loggers, output, notices, stopping),
+            cancellationToken);
 
     private static async Task<string> StatusAsync(MonitorDaemon daemon, CancellationToken cancellationToken) =>
         await daemon.AskAsync("""{"prefix":"mon_status"}""", cancellationToken) is { Result: 0 } reply

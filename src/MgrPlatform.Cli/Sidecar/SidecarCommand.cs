@@ -66,7 +66,9 @@ internal sealed class SidecarCommand(
             try
             {
                 var sidecar = new SidecarCommand(directory, ClusterConnector.FindConfiguration(client), options, loggers);
-                return await DaemonHost.RunAsync(sidecar.ServeAsync, cancellationToken);
+                await using var locked = ClusterLock.Take(directory.FullPath, "sidecar");
+                var marker = new RunMarker(directory.FullPath, "sidecar", loggers.CreateLogger<RunMarker>());
+                return await DaemonHost.RunAsync(marker, sidecar.ServeAsync, cancellationToken);
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {
@@ -125,7 +127,6 @@ internal sealed class SidecarCommand(
     {
         ThreadPool.SetMinThreads(Threads, Threads);
         using var trimmer = new HeapTrimmer();
-        await using var locked = ClusterLock.Take(directory.FullPath, "sidecar");
         CheckDirectory();
         await using var client = await ClusterClient.ConnectAsync(configuration, null, loggers, cancellationToken);
         ClusterConnector.PrintWarnings(client.Warnings, Console.Error);
