@@ -23,6 +23,7 @@ internal sealed class FetchedStatistics
     private readonly TimeProvider _time;
     private volatile Samples? _samples;
     private Samples? _published;
+    private (Document? Document, bool IsStale) _statusSource;
 
     public FetchedStatistics(ClusterView view, Func<Task<ReadOnlyMemory<byte>>> getMap, TimeProvider time)
     {
@@ -81,12 +82,18 @@ internal sealed class FetchedStatistics
             return document;
         }
 
-        var status = document is null ? new JsonObject() : JsonNode.Parse(document.Json.Span)!;
-        status["complete"] = !isStale && status["complete"]!.GetValue<bool>();
-        status["collecting"] = isStale; // Holds schedules and jobs back, which could not run in a manager now either.
         lock (_status)
         {
-            _status.Publish(name, JsonBytes.Write(json => status.WriteTo(json)));
+            // Every tick of a job or a schedule reads this document.
+            if (_statusSource != (document, isStale))
+            {
+                var status = document is null ? new JsonObject() : JsonNode.Parse(document.Json.Span)!;
+                status["complete"] = !isStale && status["complete"]!.GetValue<bool>();
+                status["collecting"] = isStale; // Holds schedules and jobs back, which could not run in a manager now either.
+                _status.Publish(name, JsonBytes.Write(json => status.WriteTo(json)));
+                _statusSource = (document, isStale);
+            }
+
             return _status.Find(name);
         }
     }

@@ -43,4 +43,17 @@ public sealed class KeySnapshotTests
     }
 
     private static KeySnapshot Of(IEnumerable<string> keys) => KeySnapshot.Of(keys.Select(static key => KeyValuePair.Create(key, "")));
+
+    [Fact]
+    public void A_stamp_changes_with_the_keys_below_its_prefix_and_not_with_those_of_jobs()
+    {
+        const string Prefix = "mgr/.packages/modules/";
+        var keys = Keys.With(Prefix + "a", "1");
+        var stamp = keys.StampBelow(Prefix);
+
+        Assert.Same(stamp, keys.With("mgr/.jobs/a/count/1", "{}").StampBelow(Prefix));
+        Assert.NotSame(stamp, keys.With(Prefix + "a", "2").StampBelow(Prefix));
+        Assert.NotSame(stamp, keys.With(Prefix + "a", null).StampBelow(Prefix));
+        Assert.NotSame(KeySnapshot.Of(keys).StampBelow(Prefix), KeySnapshot.Of(Keys).StampBelow(Prefix));
+    }
 }

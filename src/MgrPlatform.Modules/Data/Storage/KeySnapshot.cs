@@ -66,6 +66,10 @@ public sealed class KeySnapshot : IReadOnlyDictionary<string, string>
     public bool IsSameBelow(KeySnapshot other, string prefix) =>
         (OwnerOf(prefix) is { } owner && StampOf(owner) == other.StampOf(owner)) || Below(prefix).SequenceEqual(other.Below(prefix));
 
+    /// <summary>An object that is replaced whenever a key below the prefix changes, and maybe more often. It refers to no values.</summary>
+    /// <param name="prefix">It needs two slashes, as in <c>mgr/.changes/</c>.</param>
+    public object StampBelow(string prefix) => StampOf(OwnerOf(prefix) ?? throw new ArgumentException("it is too short", nameof(prefix)));
+
     /// <param name="value">Null removes the key.</param>
     public KeySnapshot With(string key, string? value)
     {

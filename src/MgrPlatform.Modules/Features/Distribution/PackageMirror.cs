@@ -27,7 +27,7 @@ internal sealed partial class PackageMirror(
     private readonly Dictionary<string, string> _present = []; // By module, the checksum of what it runs from.
     private readonly Dictionary<string, Installation> _wanted = [];
     private readonly Dictionary<string, string> _problems = [];
-    private object? _keys;
+    private object? _recordsStamp;
     private HashSet<string>? _kept;
     private int _holds;
 
@@ -196,12 +196,13 @@ internal sealed partial class PackageMirror(
     private void ReadRecords()
     {
         var keys = env.Backend.Store;
-        if (ReferenceEquals(keys, _keys))
+        var stamp = keys.StampBelow(PackageRecords.ModulePrefix);
+        if (stamp == _recordsStamp)
         {
             return;
         }
 
-        _keys = keys;
+        _recordsStamp = stamp;
         _wanted.Clear();
         _problems.Clear();
         var records = new PackageRecords(keys);

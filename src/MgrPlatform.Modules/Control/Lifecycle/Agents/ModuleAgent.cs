@@ -122,8 +122,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     {
         // Every command reads its limits from these, and must not parse the module's records each time.
         var (store, stored) = (_env.Backend.Store, _shared.Secrets.GetOptions());
-        if (_lastOptions is { } last && last.Store.TryGetTarget(out var lastStore)
-            && lastStore == store && last.Stored == stored && last.Folder == plugin.Folder)
+        var records = (store.StampBelow(PendingChange.Records.Prefix), store.StampBelow(PackageRecords.ModulePrefix));
+        if (_lastOptions is { } last && last.Records == records && last.Stored == stored && last.Folder == plugin.Folder)
         {
             return last.Seen;
         }
@@ -132,7 +132,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             ? change.ApplyTo(stored, Name)
             : stored;
         var seen = FindKeptOptions(plugin).Aggregate(options, (kept, option) => kept.With(StoreKey.Of(Name, option.Key), option.Value));
-        _lastOptions = new SeenOptions(new(store), stored, plugin.Folder, seen);
+        _lastOptions = new SeenOptions(records, stored, plugin.Folder, seen);
         return seen;
     }
 
@@ -264,6 +264,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     private Plugin ApplyRecords(Plugin found) => ManifestRecord.RefuseIfMissing(found, Loaded?.Plugin, _env.Backend.Store);
 
-    /// <param name="Store">A strong reference would keep the replaced values of all modules in memory while this module is idle.</param>
-    private sealed record SeenOptions(WeakReference<KeySnapshot> Store, KeySnapshot Stored, string Folder, KeySnapshot Seen);
+    /// <param name="Records">Stamps, because the store itself would keep all replaced values in memory while this module is idle.</param>
+    private sealed record SeenOptions((object Changes, object Packages) Records, KeySnapshot Stored, string Folder, KeySnapshot Seen);
 }
