@@ -10,6 +10,8 @@ RELEASES = checkout.releases()
 *OLDER, NEWEST = RELEASES
 # The manager's upgrade test uses secrets, which these lack.
 ONLY_MONITOR_UPGRADES = ('0.1.0', '0.2.0')
+# The last release that stored a self-signed certificate, and ran modules without a sandbox by default.
+BEFORE_SAFE_DEFAULTS = '0.10.0'
 
 UNPACK = '''
 cd "$1"
@@ -72,11 +74,13 @@ def upgrades(context: Context, unpack: Step) -> list[Step]:
         steps.append(step(version, 'monitors', ['ceph16'], 'monitors/old-stores.sh', new, mgrp_of(version)))
         if version not in ONLY_MONITOR_UPGRADES:
             steps.append(step(version, 'managers', ['jq'], 'manager/old-records.sh', mgrp_of(version), new))
+    steps.append(step(BEFORE_SAFE_DEFAULTS, 'defaults', ['ceph16', 'curl', 'jq'], 'manager/safe-defaults-upgrade.sh', new,
+                      mgrp_of(BEFORE_SAFE_DEFAULTS)))
+    for version in (BEFORE_SAFE_DEFAULTS, NEWEST):
+        steps.append(step(version, 'certificate', ['ceph16', 'curl', 'haproxy', 'jq'], 'manager/one-address.sh', new, mgrp_of(version)))
     return [
         *steps,
         step(NEWEST, 'rolling', ['ceph16'], 'monitors/rolling.sh', new, mgrp_of(NEWEST)),
-        step(NEWEST, 'managers', ['jq'], 'manager/mixed-versions.sh', mgrp_of(NEWEST), new),
-        step(NEWEST, 'defaults', ['ceph16', 'jq'], 'manager/safe-defaults-upgrade.sh', new, mgrp_of(NEWEST)),
-        step(NEWEST, 'certificate', ['ceph16', 'curl', 'haproxy', 'jq'], 'manager/one-address.sh', new, mgrp_of(NEWEST)),
+        step(NEWEST, 'managers', ['curl', 'jq'], 'manager/mixed-versions.sh', mgrp_of(NEWEST), new),
         step(NEWEST, 'sdk', ['dotnet', 'jq'], 'manager/newer-sdk.sh', mgrp_of(NEWEST), new),
     ]

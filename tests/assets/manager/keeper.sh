@@ -18,15 +18,22 @@ unset CEPH_CONF CEPH_ARGS
 client=$old
 ceph() { timeout 60 "$client" ceph -c "$work/.mgrp/ceph.conf" "$@"; }
 
-# pack MGRP VERSION [LEVEL]
+# manifest_fields MGRP: what that version needs in the manifest.
+manifest_fields() {
+  case $("$1" --version) in
+    # mgrp 0.7 and earlier refuse a level. Without one, 0.8 and 0.9 record an outdated level in the package.
+    *' '0.[0-9].*) echo '{}' ;;
+    *' '0.10.*) echo '{"level": "0.9"}' ;;
+    # The module works in observe mode. In the packages of the releases above, the missing field must keep this meaning.
+    *) echo '{"held_changes": "succeed"}' ;;
+  esac
+}
+
+# pack MGRP VERSION
 pack() {
   mkdir -p keeper
-  jq -n --arg version "$2" --arg level "${3:-}" '
-    {name: "keeper", $version, language: "python", $level, capabilities: {commands: ["osd pool create"], store: ["*"]}}
-    | del(.level | select(. == ""))' > keeper/plugin.json
-
-  # The module works in observe mode, and the older releases do not know this field.
-  [ "$1" = "$old" ] || sed -i '1a "held_changes": "succeed",' keeper/plugin.json
+  manifest_fields "$1" | jq --arg version "$2" '
+    {name: "keeper", $version, language: "python", capabilities: {commands: ["osd pool create"], store: ["*"]}} + .' > keeper/plugin.json
   cat > keeper/module.py << EOF
 from mgr_module import CLIWriteCommand, MgrModule, Option
 from mgrp import every
@@ -97,13 +104,13 @@ check_state() {
   fails grep . <<< "$output"
 }
 
-# make_old_cluster [LEVEL]: the old version installs and upgrades the module, and stores its records.
+# The old version installs and upgrades the module, and stores its records.
 make_old_cluster() {
   step "the old version makes a cluster"
   dev_up "$old" --mgrs 1
-  pack "$old" 1.0.0 "$@"
+  pack "$old" 1.0.0
   ceph module install -i keeper-1.0.0.mgrp
-  pack "$old" 2.0.0 "$@"
+  pack "$old" 2.0.0
   ceph module upgrade keeper -i keeper-2.0.0.mgrp
   ceph keeper note kept
   ceph module mode keeper observe

@@ -1,6 +1,6 @@
 #!/bin/bash
-# newer-sdk.sh OLD NEW: a manager of the OLD mgrp (0.10 or later) refuses a C# package that the NEW one has built. It runs the previous
-# package instead, or yields to a standby. Needs the .NET SDK and jq.
+# newer-sdk.sh OLD NEW: a manager of the OLD mgrp (the newest release) refuses a C# package that the NEW one has built. It runs the
+# previous package instead, or yields to a standby. Needs the .NET SDK and jq.
 # shellcheck source=../packaging/steps.sh
 . "$(dirname "$0")/../packaging/steps.sh"
 old=$(realpath "$1")

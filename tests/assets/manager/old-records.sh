@@ -6,8 +6,7 @@ sample=$(realpath "${3:-/dev/null}")
 # shellcheck source=keeper.sh
 . "$(dirname "$0")/keeper.sh"
 
-# The manifest has no level, because mgrp 0.7 and earlier refuse that field.
-make_old_cluster ''
+make_old_cluster
 ceph config-key dump mgr/. | jq 'with_entries(select(.key | test("/keeper|/managers/")))' > "$sample"
 dev_down
 

@@ -1,7 +1,8 @@
 #!/bin/bash
 # one-address.sh MGRP [OLD]: on ceph-mon, behind HAProxy with the configuration from the README of rest, a client with one URL and one
-# trusted file calls through failovers, a new manager, a renewal and a key rotation. With OLD (0.10.0), it calls through a rolling
-# upgrade and the switch to the CA instead. Prints the client's longest pause. Needs curl, haproxy, jq and openssl.
+# trusted file calls through failovers, a new manager, a renewal and a key rotation. If OLD is the newest release, it calls through a
+# rolling upgrade instead. If OLD is 0.10.0, it calls through the switch from that release's self-signed certificate to the CA.
+# Prints the client's longest pause. Needs curl, haproxy, jq and openssl.
 new=$(realpath "$1")
 old=${2:+$(realpath "$2")}
 # shellcheck source=common.sh
@@ -73,12 +74,33 @@ age_certificate() {
 
 is_renewed() { [[ $(progress 3) != "$1" && $(progress 3) != 01 ]]; }
 
-one_address() {
+renew() {
+  local serial
+  step "a renewal"
+  serial=$(progress 3)
+  age_certificate
+  soon is_renewed "$serial"
+  ceph config-key get mgr/rest/crt | openssl x509 -noout -checkend $((800 * 86400))
+  ceph config-key get mgr/rest/key | cmp - server.key
+}
+
+# rotate_key FROM TO
+rotate_key() {
+  step "a key rotation"
+  echo "$2:$(ceph auth_key_create "$2" --identity team)" > token.new
+  mv token.new token
+  soon says "$2" progress 2
+  ceph auth_key_delete "$1"
+  keeps_calling
+}
+
+# serve MGRP: two managers of that version serve the client.
+serve() {
   for id in x y z; do ceph config set "mgr.$id" mgr/rest/server_addr "${address[$id]}" --force; done
   ceph config set mgr mgr/rest/public_url "https://$name:$public_port" --force
-  start x "$new"
+  start x "$1"
   active x
-  start y "$new"
+  start y "$1"
   soon ceph mgr module enable rest
   soon ceph rest cert show
   ceph rest cert show > trusted.crt
@@ -86,6 +108,10 @@ one_address() {
   soon says "https://$name:$public_port/" ceph mgr services
   start_haproxy
   start_client $name
+}
+
+one_address() {
+  serve "$new"
   says '^200$' health x
   fails health y > /dev/null
 
@@ -103,43 +129,57 @@ one_address() {
   says first curl -sS --noproxy '*' -m 20 --cacert trusted.crt --resolve "$name:$port:${address[x]},${address[y]},${address[z]}" \
     -H "Authorization: Bearer $(cat token)" "https://$name:$port/api/v2/session"
 
-  step "a renewal"
-  serial=$(progress 3)
-  age_certificate
-  soon is_renewed "$serial"
-  ceph config-key get mgr/rest/crt | openssl x509 -noout -checkend $((800 * 86400))
-  ceph config-key get mgr/rest/key | cmp - server.key
-
-  step "a key rotation"
-  echo "second:$(ceph auth_key_create second --identity team)" > token.new
-  mv token.new token
-  soon says second progress 2
-  ceph auth_key_delete first
-  keeps_calling
+  renew
+  rotate_key first second
   stop_client 3
   ceph rest cert show | cmp - trusted.crt
 }
 
+# Each version serves the certificate and accepts the key that the other one has stored.
 rolling_upgrade() {
+  serve "$old"
+
+  step "the standby is upgraded"
+  stop mgr.y
+  start y "$new"
+  fail_over x y
+  renew
+  rotate_key first second
+  fail_over y x
+  renew
+  rotate_key second third
+  fail_over x y
+
+  step "the other manager is upgraded"
+  stop mgr.x
+  start x "$new"
+  fail_over y x
+  stop_client 4
+  ceph rest cert show | cmp - trusted.crt
+}
+
+switch_to_ca() {
   for id in x y; do ceph config set mgr "mgr/rest/$id/server_addr" "${address[$id]}" --force; done
   start x "$old"
   active x
+  # The self-signed certificate names only the managers that run when it is made.
   start y "$old"
   soon ceph mgr module enable rest
   soon ceph config-key get mgr/rest/crt
   ceph config-key get mgr/rest/crt > trusted.crt
   ceph config-key get mgr/rest/key > server.key
   echo "first:$(ceph auth_key_create first)" > token
+
+  step "all managers are stopped, and the new version keeps the certificate"
+  stop mgr.y
+  stop mgr.x
+  start x "$new"
+  active x
+  start y "$new"
   start_haproxy
   start_client localhost
-
-  step "the standby is upgraded"
-  stop mgr.y
-  start y "$new"
   fail_over x y
-  fail_over y x
-  fail_over x y
-  stop_client 3
+  stop_client 1
   ceph config-key get mgr/rest/crt | cmp - trusted.crt
 
   step "the switch to the CA"
@@ -148,25 +188,23 @@ rolling_upgrade() {
   serial=$(progress 3)
   ceph rest cert use-ca
   soon is_renewed "$serial"
-  ceph config-key get mgr/rest/crt > signed.crt
 
-  step "the old manager serves that certificate, although it lacks its new address"
+  step "a manager adds its new address to the certificate"
   ceph config set mgr mgr/rest/x/server_addr "${address[z]}" --force
   fail_over y x
-  ceph config-key get mgr/rest/crt | cmp - signed.crt
-  fail_over x y
-
-  step "the other manager is upgraded"
-  stop mgr.x
-  start x "$new"
-  fail_over y x
   says '^200$' health z
-  stop_client 3
+  stop_client 1
   ceph config-key get mgr/rest/key | cmp - server.key
 }
 
 NO_MGR=1 NO_MDS=1 cluster 31770 0
 mkdir plugins
 ceph config set mgr mgr/rest/server_port $port --force
-if [ -z "$old" ]; then one_address; else rolling_upgrade; fi
+if [ -z "$old" ]; then
+  one_address
+elif [[ $("$old" --version) == *' '0.10.* ]]; then
+  switch_to_ca
+else
+  rolling_upgrade
+fi
 step passed

@@ -1,6 +1,6 @@
 #!/bin/bash
-# safe-defaults-upgrade.sh NEW OLD: two managers of the OLD mgrp (0.10.0) on ceph-mon are upgraded to the NEW one with only the steps of the
-# changelog, and fail over to each other on the way. Every module must keep its access and its data. Needs curl, jq and openssl.
+# safe-defaults-upgrade.sh NEW OLD: two managers of the OLD mgrp (0.10.0) on ceph-mon are stopped after the upgrade steps of the
+# changelog, and the NEW one takes their place. Every module must keep its access and its data. Needs curl, jq and openssl.
 new=$(realpath "$1")
 old=$(realpath "$2")
 # shellcheck source=common.sh
@@ -65,21 +65,14 @@ start() {
   soon says "$("$2" --version | cut -d ' ' -f 2)" ceph mgr metadata "$1"
 }
 
-# upgrade NAME: a standby.
-upgrade() {
-  stop "mgr.$1"
-  start "$1" "$new"
-}
-
 # status KEY PATH
 status() { curl -sk --noproxy '*' -m 20 -o body -w '%{http_code}' -u "$1" "https://127.0.0.1:31692/api/v2/$2"; }
 
-# The bundled modules of two releases have different versions, and no manager has Ceph's always-on modules.
 has_no_problems() {
-  local expected='^MGR_MODULE_VERSION: Module .(fsstatus|rest|webhook). is ' problems
-  problems=$(ceph health detail -f json | jq -r --arg expected "$expected" '
+  local problems
+  problems=$(ceph health detail -f json | jq -r '
     .checks | to_entries[] | select(.key | test("^MGR_MODULE|CRASH"))
-    | "\(.key): \(.value.detail[].message // "no details")" | select(test($expected) | not)') || return
+    | "\(.key): \(.value.detail[].message // "no details")"') || return
   fails grep . <<< "$problems"
 }
 
@@ -159,21 +152,20 @@ ceph config set mgr mgr/writer/sandbox off
 edit plugins/granted ".sandbox.files.read = [\"$work/outside\"]"
 check
 
-step "the standby is upgraded"
-upgrade z
-fail_over y z
+step "all managers are stopped, and the new version starts"
+stop mgr.z
+stop mgr.y
+start y "$new"
+active y
+start z "$new"
+check
 
-step "a package of the new version reaches the old standby"
+step "a package of the new version"
 edit packed '.sandbox = false'
 pack "$new" 2.0.0
 ceph module upgrade packed --grant --watch-seconds 0 -i packed-2.0.0.mgrp
-fail_over z y
-says '2\.0\.0' ceph module info packed
 fail_over y z
-
-step "the other manager is upgraded"
-upgrade y
-fail_over z y
+says '2\.0\.0' ceph module info packed
 
 step "the manifests replace the option, and lose the level"
 for directory in plugins/*; do edit "$directory" 'del(.level)'; done
@@ -182,6 +174,6 @@ for name in exempt writer; do
   ceph config rm mgr "mgr/$name/sandbox"
 done
 says '1\.1\.0 and runs' ceph module rollback packed --from 2.0.0
-fail_over y z
+fail_over z y
 says 'enforced: *files' ceph module info granted -f plain
 step passed

@@ -1,10 +1,10 @@
 #!/bin/bash
 # rolling.sh MGRP OLD: upgrades three monitors and then two managers one by one, with downgrades of monitors in between. One client
-# writes to the monitors throughout, and two write to a module's store. OLD is the mgrp of the newest release.
+# writes to the monitors throughout, and two write to a module's store, one of them in transactions. OLD is the newest release.
 # shellcheck source=three-monitors.sh
 . "$(dirname "$0")/three-monitors.sh"
 
-writers=(monitors first second)
+writers=(monitors plain transactions)
 written() { [ "$(wc -l < "$1.acknowledged")" -gt "$2" ]; }
 # all_write COUNT: each client gets that many more acknowledgments.
 all_write() {
@@ -33,18 +33,22 @@ run_manager "$old" y
 active y
 run_manager "$old" z
 mkdir ledger
-echo '{"name": "ledger", "version": "1.0.0", "language": "python", "level": "0.9", "capabilities": {"store": ["*"]}}' > ledger/plugin.json
+echo '{"name": "ledger", "version": "1.0.0", "language": "python", "capabilities": {"store": ["*"]}}' > ledger/plugin.json
 cat > ledger/module.py << 'END'
 import json
 
 from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule
+from mgrp import transaction
 
 
 class Module(MgrModule):
     @CLIWriteCommand("ledger set")
     def write(self, key: str, val: str):
-        """Store a value"""
-        self.set_store(key, val)
+        """Store a value, and in a transaction also a copy"""
+        if key.startswith("transactions/"):
+            transaction(lambda store: [store.set_store(name, val) for name in (key, f"copy/{key}")])
+        else:
+            self.set_store(key, val)
         return 0, "", ""
 
     @CLIReadCommand("ledger dump")
@@ -103,6 +107,8 @@ fails bash -c ": < /dev/tcp/$net.3/6789"
 
 touch stop
 for pid in "${pids[@]}"; do wait "$pid"; done
+ceph ledger dump transactions/ > originals.json
+ceph ledger dump copy/ | sed 's|"copy/|"|g' | cmp - originals.json
 says "^$turns$" ceph config get osd osd_max_backfills
 [ "$(ceph osd pool ls | wc -l)" = "$turns" ]
-step "no write was lost: $(wc -l < monitors.acknowledged) to the monitors, $(cat {first,second}.acknowledged | wc -l) to the module"
+step "no write was lost: $(wc -l < monitors.acknowledged) to the monitors, $(cat {plain,transactions}.acknowledged | wc -l) to the module"
