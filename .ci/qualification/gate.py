@@ -27,6 +27,7 @@ def rows(context: Context) -> list[Row]:
         *package_steps.build_and_check(context, unpack),
         ci_tier(context, unpack),
         *(gate_tier(context, project, unpack) for project in GATE_TIER),
+        native_stress(context, unpack),
         stored_data(unpack),
         *(classes(context, project, unpack) for project in CLASSES),
         *matrix_steps.rows(context, unpack),
@@ -62,6 +63,11 @@ def gate_tier(context: Context, project: str, unpack: Step) -> Step:
     command = [*LEAVE_FULL_TIER, *dotnet_steps.command_of(context, f'MgrPlatform.{project}.Tests'), '--filter', 'tier=gate&matrix!=full']
     return Step(f'gate-tier/{project}', command, dotnet_steps.MINUTES, dotnet_steps.NEEDS, [unpack, dotnet_steps.BUILD],
                 is_dotnet_test=True, uses=GATE_TIER[project])
+
+
+def native_stress(context: Context, unpack: Step) -> Step:
+    """It runs alone, because its threads must run at the same time to suspend each other."""
+    return Step('native-stress', ['tests/assets/stress/stress.py', context.mgrp], 15, ['strace'], [unpack], uses=Uses.MACHINE)
 
 
 def stored_data(unpack: Step) -> Step:

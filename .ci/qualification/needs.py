@@ -132,6 +132,7 @@ NEEDS: dict[str, list[Need]] = {
     'busybox': BUSYBOX,
     'curl': debian({'curl': 'curl'}),
     'jq': debian({'jq': 'jq'}),
+    'strace': debian({'strace': 'strace'}),
     'haproxy': HAPROXY,
     'shellcheck': debian({'shellcheck': 'shellcheck'}),
     **{environment: conda(environment) for environment in ENVIRONMENTS},

@@ -154,8 +154,8 @@ class QualifyTests(CommandTests):
         self.assertFalse(Path('/proc', *self.read('pid')).exists())
 
     def test_a_step_does_not_inherit_a_cluster_or_a_shorter_duration(self) -> None:
-        self.environment.update(CEPH_CONF='ceph.conf', MGRP_STRESS_SECONDS='1')
-        self.qualify(0, "step('a', 'test $MGRP_TESTS$CEPH_CONF$MGRP_STRESS_SECONDS = full')")
+        self.environment.update(CEPH_CONF='ceph.conf', MGRP_CHAOS_SECONDS='1')
+        self.qualify(0, "step('a', 'test $MGRP_TESTS$CEPH_CONF$MGRP_CHAOS_SECONDS = full')")
 
     def test_a_second_run_in_the_same_checkout_is_refused(self) -> None:
         (self.folder / 'artifacts/qualify').mkdir(parents=True)
