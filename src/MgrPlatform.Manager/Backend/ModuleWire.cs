@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
@@ -12,14 +14,15 @@ namespace MgrPlatform.Manager.Backend;
 /// <summary>Modules, their options and commands as beacons have them.</summary>
 internal static partial class ModuleWire
 {
+    /// <summary>Each change of a module reports all of them, and the options of the others are the same arrays as before.</summary>
+    private static readonly ConditionalWeakTable<OptionDeclaration[], ImmutableSortedDictionary<string, MgrModuleOption>> Converted = [];
+
     public static IReadOnlyList<MgrModule> Modules(ImmutableArray<ModuleReport> reports) =>
         [.. reports.OrderBy(static report => report.Name, StringComparer.Ordinal).Select(static report => new MgrModule(
             report.Name,
             report.CanRun,
             report.Reason,
-            report.Options
-                .DistinctBy(static option => option.Name)
-                .ToImmutableSortedDictionary(static option => option.Name, Option, StringComparer.Ordinal)))];
+            Converted.GetValue(ImmutableCollectionsMarshal.AsArray(report.Options)!, Options)))];
 
     /// <param name="monitors">
     /// The release of the oldest monitor. Those before 17 hand the declarations on to tools that fail on a field which they do not know, at
@@ -52,6 +55,10 @@ internal static partial class ModuleWire
     /// <summary>Matches the field, and the marker that applies it to all later arguments.</summary>
     [GeneratedRegex(",positional=[^ ,]*| --(?= )")]
     private static partial Regex Positional();
+
+    private static ImmutableSortedDictionary<string, MgrModuleOption> Options(OptionDeclaration[] options) => options
+        .DistinctBy(static option => option.Name)
+        .ToImmutableSortedDictionary(static option => option.Name, Option, StringComparer.Ordinal);
 
     private static MgrModuleOption Option(OptionDeclaration option) => new()
     {

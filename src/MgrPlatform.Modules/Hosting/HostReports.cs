@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using MgrPlatform.Modules.Control.Dispatch;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
@@ -14,6 +15,9 @@ namespace MgrPlatform.Modules.Hosting;
 internal sealed class HostReports(HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleRegistry plugins)
 {
     private readonly Lock _reporting = new();
+
+    /// <summary>Each change of a module reports all of them. With the same array, the manager need not convert the options again.</summary>
+    private readonly ConditionalWeakTable<ModuleDeclarations, StrongBox<ImmutableArray<OptionDeclaration>>> _listedOptions = [];
     private ImmutableSortedDictionary<string, HealthCheck> _published = ImmutableSortedDictionary<string, HealthCheck>.Empty;
 
     /// <summary>Secret options are left out, so that <c>config set</c> refuses them.</summary>
@@ -70,7 +74,7 @@ internal sealed class HostReports(HostEnvironment env, FeatureRegistry features,
         return count == 1 ? $"{lines[0]} (and {lines.Length - 1} more)" : $"{count} mgr modules {kind.What}";
     }
 
-    private static ModuleReport Describe(ModuleAgent agent)
+    private ModuleReport Describe(ModuleAgent agent)
     {
         var snapshot = agent.Snapshot;
         var problem = agent.Plugin is { } plugin ? plugin.Problem ?? OutdatedCode.FindRefusal(plugin) : null;
@@ -81,7 +85,7 @@ internal sealed class HostReports(HostEnvironment env, FeatureRegistry features,
             snapshot.ReportedState is ModuleState.Unsupported or ModuleState.Failed
                 ? agent.AdaptHints(snapshot.ReportedReason)
                 : problem ?? agent.Declarations.Reason,
-            ListedOptions(agent.Declarations.Options),
+            _listedOptions.GetValue(agent.Declarations, static declared => new(ListedOptions(declared.Options))).Value,
             agent.Declarations.Commands)
         {
             AreOptionsUnknown = agent is { Loaded: null, Description: null, Plugin.Problem: null },

@@ -44,7 +44,7 @@ internal sealed partial class PluginScanner(
     /// <summary>Scans when a package was added or removed.</summary>
     public void FollowPackages()
     {
-        var state = features.FollowPackages();
+        var state = features.FollowPackages(false);
         if (state.Folders.Count != _packages.Count || state.Folders.Except(_packages).Any() || !state.Coming.SetEquals(Coming))
         {
             Scan(isFirst: false);
@@ -56,7 +56,7 @@ internal sealed partial class PluginScanner(
     /// <param name="atOnce">A module that is about to be reloaded. Its directory is accepted immediately.</param>
     public void Scan(bool isFirst, string? atOnce = null)
     {
-        var state = features.FollowPackages();
+        var state = features.FollowPackages(true);
         var (packages, _, _, coming) = state;
         ImmutableSortedDictionary<string, Plugin> found;
         try

@@ -22,6 +22,9 @@ internal sealed partial class PackageMirror(
     /// <summary>For a package that was downloaded and is unusable. Each attempt downloads all of it again.</summary>
     private static readonly TimeSpan MaxRefusedDelay = TimeSpan.FromMinutes(5);
 
+    /// <summary>One installation causes many turns of the host's loop, and the check needs several system calls for each package.</summary>
+    private static readonly TimeSpan DiskCheckInterval = TimeSpan.FromSeconds(1);
+
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Module, string Sha256), Fetch> _fetches = []; // A record can name another module's package.
     private readonly Dictionary<string, string> _present = []; // By module, the checksum of what it runs from.
@@ -29,6 +32,7 @@ internal sealed partial class PackageMirror(
     private readonly Dictionary<string, string> _problems = [];
     private object? _recordsStamp;
     private HashSet<string>? _kept;
+    private TimeSpan _nextDiskCheck;
     private int _holds;
 
     /// <summary>As of the last <see cref="Follow"/>.</summary>
@@ -54,15 +58,21 @@ internal sealed partial class PackageMirror(
     }
 
     /// <summary>Starts fetching missing packages and collects the completed ones.</summary>
-    public MirrorState Follow()
+    public MirrorState Follow(bool isBeforeScan)
     {
         lock (_lock)
         {
             ReadRecords();
+            var checksDisk = isBeforeScan || env.Clock() >= _nextDiskCheck;
+            if (checksDisk)
+            {
+                _nextDiskCheck = env.Clock() + DiskCheckInterval;
+            }
+
             List<string> coming = [];
             foreach (var (module, installation) in _wanted)
             {
-                var (chosen, fetch) = (installation.Current, Get(module, installation.Current));
+                var (chosen, fetch) = (installation.Current, Get(module, installation.Current, checksDisk));
                 _problems.Remove(module);
                 if (_present.TryGetValue(module, out var present) && !MayRun(installation, present))
                 {
@@ -74,7 +84,7 @@ internal sealed partial class PackageMirror(
                     _problems[module] = problem;
                     if (!_present.ContainsKey(module) && installation.Previous is { } previous)
                     {
-                        (chosen, fetch) = (previous, Get(module, previous));
+                        (chosen, fetch) = (previous, Get(module, previous, checksDisk));
                     }
                 }
 
@@ -224,14 +234,14 @@ internal sealed partial class PackageMirror(
         }
     }
 
-    private Fetch Get(string module, StoredPackage package)
+    private Fetch Get(string module, StoredPackage package, bool checksDisk)
     {
         if (!_fetches.TryGetValue((module, package.Sha256), out var fetch))
         {
             _fetches[(module, package.Sha256)] = fetch = new Fetch();
         }
 
-        if (fetch.IsThere && !cache.Has(package.Sha256, module))
+        if (fetch.IsThere && checksDisk && !cache.Has(package.Sha256, module))
         {
             fetch.IsThere = false; // Someone has deleted the cache, for example to free disk space.
             fetch.Pause = InitialRetryDelay;

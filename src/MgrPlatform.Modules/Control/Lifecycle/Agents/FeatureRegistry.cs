@@ -80,7 +80,8 @@ internal sealed class FeatureRegistry(ICallGuard guard)
     public List<(string Name, Action Run)> Steps { get; } = [];
 
     /// <summary>Returns the installed packages, which take precedence over the plugin paths.</summary>
-    public Func<MirrorState> FollowPackages { get; set; } = static () => new([], [], [], []);
+    /// <remarks>The argument is true before a scan, which must not find a package whose files were deleted.</remarks>
+    public Func<bool, MirrorState> FollowPackages { get; set; } = static _ => new([], [], [], []);
 
     /// <summary>Why a plugin must not start in place of the module's installed package; null if it may.</summary>
     public Func<Plugin, string?> FindPackageVeto { get; set; } = static _ => null;
