@@ -16,13 +16,13 @@ public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, st
     internal bool HasEmptyLine => Rendering == ReplyRendering.AsIs && Requested is "json" or "json-pretty";
 
     /// <param name="text">The value of <c>-f</c>: <c>json</c>, <c>yaml</c>, <c>scriban={{ status }}</c>, <c>scriban=@file</c>.</param>
-    /// <exception cref="CommandLineException">No such format, or the template's file cannot be read.</exception>
+    /// <exception cref="CommandLineException">No such format, or the template cannot be read or parsed.</exception>
     public static ReplyFormat Parse(string? text) => text switch
     {
         null => new ReplyFormat(null, ReplyRendering.AsIs),
         "plain" or "json" or "json-pretty" or "xml" or "xml-pretty" => new ReplyFormat(text, ReplyRendering.AsIs),
         "yaml" => new ReplyFormat("json", ReplyRendering.Yaml),
-        _ when IsScriban(text) => new ReplyFormat("json", ReplyRendering.Template, ReadTemplate(text[ScribanPrefix.Length..])),
+        _ when IsScriban(text) => new ReplyFormat("json", ReplyRendering.Template, Checked(ReadTemplate(text[ScribanPrefix.Length..]))),
         _ when text.StartsWith("template=", StringComparison.Ordinal) => throw new CommandLineException(
             "-f template= (Handlebars) is not supported; write the template in Scriban, as in -f 'scriban={{ fsid }}', "
                 + "-f 'scriban={{ for p in pools }}{{ p.pool_name }} {{ end }}' or -f scriban=@FILE"),
@@ -31,10 +31,10 @@ public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, st
     };
 
     /// <summary>Checks the value of <c>-f</c> without reading a template's file, because a pipe can be read only once.</summary>
-    /// <exception cref="CommandLineException">No such format.</exception>
+    /// <exception cref="CommandLineException">No such format, or the template cannot be parsed.</exception>
     public static void RequireKnown(string? text)
     {
-        if (text is not null && !IsScriban(text))
+        if (text is not null && !text.StartsWith(ScribanPrefix + '@', StringComparison.Ordinal))
         {
             _ = Parse(text);
         }
@@ -66,11 +66,23 @@ public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, st
 
     private static bool IsScriban(string text) => text.StartsWith(ScribanPrefix, StringComparison.Ordinal);
 
-    private static string Scriban(string template, JsonElement reply)
+    /// <summary>A syntax error must be found before the command is sent, because the command may change the cluster.</summary>
+    private static string Checked(string template)
+    {
+        WaitFor(ScribanTemplate.CheckAsync(template));
+        return template;
+    }
+
+    private static string Scriban(string template, JsonElement reply) =>
+        WaitFor(ScribanTemplate.RenderAsync(template, reply, TimeSpan.FromSeconds(30), 2L << 30)).Result;
+
+    private static T WaitFor<T>(T work)
+        where T : Task
     {
         try
         {
-            return ScribanTemplate.RenderAsync(template, reply, TimeSpan.FromSeconds(30), 2L << 30).GetAwaiter().GetResult();
+            work.GetAwaiter().GetResult();
+            return work;
         }
         catch (CommandException error)
         {

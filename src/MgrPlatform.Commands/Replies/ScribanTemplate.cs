@@ -19,9 +19,16 @@ public static class ScribanTemplate
     /// <param name="timeout">How much CPU time it may use.</param>
     /// <param name="maxBytes">What it may allocate, garbage included.</param>
     /// <exception cref="CommandException">It does not work; the message has line and column.</exception>
-    public static Task<string> RenderAsync(string template, JsonElement values, TimeSpan timeout, long maxBytes)
+    public static Task<string> RenderAsync(string template, JsonElement values, TimeSpan timeout, long maxBytes) =>
+        OnLargeStackAsync(() => Render(template, values, timeout, maxBytes), timeout);
+
+    /// <summary>Parses a template without running it.</summary>
+    /// <exception cref="CommandException">Its syntax is wrong; the message has line and column.</exception>
+    public static Task CheckAsync(string template) => OnLargeStackAsync(() => Parse(template), Timeout.InfiniteTimeSpan);
+
+    private static Task<T> OnLargeStackAsync<T>(Func<T> work, TimeSpan timeout)
     {
-        var done = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         new Thread(Run, StackBytes) { IsBackground = true }.Start();
         return done.Task;
 
@@ -29,7 +36,7 @@ public static class ScribanTemplate
         {
             try
             {
-                done.SetResult(Render(template, values, timeout, maxBytes));
+                done.SetResult(work());
             }
             catch (Exception error)
             {
@@ -37,6 +44,14 @@ public static class ScribanTemplate
                 done.SetException(new CommandException(Errno.Invalid, $"template error: {reason}"));
             }
         }
+    }
+
+    private static Template Parse(string text)
+    {
+        var template = text.Length <= MaxTemplateLength
+            ? Template.Parse(text, "line")
+            : throw new FormatException($"it is longer than {MaxTemplateLength} characters");
+        return template.HasErrors ? throw new FormatException(template.Messages[0].ToString()) : template;
     }
 
     // Scriban finds these only by reflection, so NativeAOT would remove them without a warning. published.sh checks the list.
@@ -50,14 +65,7 @@ public static class ScribanTemplate
     [DynamicDependency(DynamicallyAccessedMemberTypes.PublicProperties, typeof(TimeSpan))]
     private static string Render(string text, JsonElement values, TimeSpan timeout, long maxBytes)
     {
-        var template = text.Length <= MaxTemplateLength
-            ? Template.Parse(text, "line")
-            : throw new FormatException($"it is longer than {MaxTemplateLength} characters");
-        if (template.HasErrors)
-        {
-            throw new FormatException(template.Messages[0].ToString());
-        }
-
+        var template = Parse(text);
         var data = Value(values);
         var context = new BoundedContext(maxBytes)
         {

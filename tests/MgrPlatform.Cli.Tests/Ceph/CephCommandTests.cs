@@ -73,6 +73,17 @@ public sealed class CephCommandTests
     }
 
     [Theory]
+    [InlineData("ceph", "-c", "no/ceph.conf", "osd", "set", "noout", "-f", "scriban={{#each a}}{{/each}}")]
+    [InlineData("run", "-c", "no/ceph.conf", "--act", "checkup", "-f", "scriban={{ for p in pools }}")]
+    public async Task A_syntax_error_in_a_template_is_reported_before_connecting(params string[] arguments)
+    {
+        var run = await RunAsync(arguments);
+
+        Assert.Contains("template error: line(1,", run.Error, StringComparison.Ordinal);
+        Assert.Equal((2, ""), (run.ExitCode, run.Output));
+    }
+
+    [Theory]
     [InlineData("no/ceph.conf", "mgr", "run", "--id", "y", "-c", "no/ceph.conf")]
     [InlineData("create one with 'mgrp mon mkfs'", "mon", "run", "--id", "a", "--data", "none")]
     public async Task A_daemon_with_a_missing_prerequisite_prints_one_line_and_exits_with_1(string told, params string[] arguments)
