@@ -14,7 +14,7 @@ internal sealed class WorkLoop : IAsyncDisposable
     /// <summary>A turn never waits, so one that takes this long is stuck.</summary>
     public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>All modules are ticked this often while one waits for a time, because timers do not follow a step of the wall clock.</summary>
+    /// <summary>Timers do not follow a step of the wall clock, so all modules are ticked this often while one waits.</summary>
     public static readonly TimeSpan MaxSleep = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan MinSleep = TimeSpan.FromMilliseconds(1);
