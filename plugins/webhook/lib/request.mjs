@@ -25,7 +25,12 @@ export async function withRequest(url, proxy, settings, send) {
     return send(clientFor(url).request(url, proxied));
   }
   if (url.protocol === 'https:') {
-    const tunneled = { ...options, agent: false, socket: await openTunnel(url, proxy, settings) };
+    const tunnel = await openTunnel(url, proxy, settings);
+
+    // On a connected socket, the TLS handshake starts at once. If the receiver's reply arrives before the request takes the socket,
+    // Node.js 26 mistakes it for unsolicited data and hangs up. It does not look into a stream.
+    const socket = process.getBuiltinModule('node:stream').Duplex.from({ readable: tunnel, writable: tunnel });
+    const tunneled = { ...options, agent: false, socket };
     return send(https.request(url, tunneled));
   }
   return send(requestToProxy(proxy, {
