@@ -29,7 +29,10 @@ export async function withRequest(url, proxy, settings, send) {
 
     // On a connected socket, the TLS handshake starts at once. If the receiver's reply arrives before the request takes the socket,
     // Node.js 26 mistakes it for unsolicited data and hangs up. It does not look into a stream.
-    const socket = process.getBuiltinModule('node:stream').Duplex.from({ readable: tunnel, writable: tunnel });
+    const { Duplex } = process.getBuiltinModule('node:stream');
+
+    // @ts-expect-error: Node.js documents a pair of its own streams here, but its type declarations have only web streams.
+    const socket = Duplex.from({ readable: tunnel, writable: tunnel });
     const tunneled = { ...options, agent: false, socket };
     return send(https.request(url, tunneled));
   }
