@@ -20,8 +20,6 @@ internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver
 
     private static string EventId(JobStatus status) => $"{status.Module}/{status.Job.Id}/{status.Job.Number}";
 
-    private static bool IsShown(JobStatus status) => status.Job is { IsFinished: false, Progress: not null };
-
     private static async Task SendChangesAsync(ModuleAgent progress, ModuleJobs before, ModuleJobs jobs, CancellationToken stopping)
     {
         foreach (var module in jobs.FindChangedSince(before))
@@ -33,12 +31,13 @@ internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver
     private static async Task SendAsync(
         ModuleAgent progress, ImmutableArray<JobStatus> before, ImmutableArray<JobStatus> jobs, CancellationToken stopping)
     {
-        foreach (var status in jobs.Where(IsShown).Except(before))
+        foreach (var status in jobs.Where(JobStatus.ShowsProgress).Except(before))
         {
             await CallAsync(progress, "update", [EventId(status), ModuleText.OneLine(status.Job.Title), status.Job.Progress], stopping);
         }
 
-        foreach (var id in before.Where(IsShown).Select(EventId).Except(jobs.Where(IsShown).Select(EventId)))
+        var shown = jobs.Where(JobStatus.ShowsProgress).Select(EventId);
+        foreach (var id in before.Where(JobStatus.ShowsProgress).Select(EventId).Except(shown))
         {
             var phase = jobs.FirstOrDefault(status => EventId(status) == id)?.Job.Phase;
             await (phase == JobRecord.Done

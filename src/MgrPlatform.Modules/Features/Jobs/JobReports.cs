@@ -30,8 +30,6 @@ internal sealed class JobReports(
 
     private static string EventId(JobStatus status) => $"job/{status.Module}/{status.Job.Id}";
 
-    private static bool HasEvent(JobStatus status) => status.Job is { IsFinished: false, Progress: not null };
-
     /// <summary>The second line replaces the manager's bar, whose estimate would be wrong after a pause or a failover.</summary>
     private static ProgressEvent ToEvent(JobStatus status)
     {
@@ -103,12 +101,13 @@ internal sealed class JobReports(
     {
         var unfinished = jobs.RemoveAll(static status => status.Job.IsFinished);
         metrics.SetHostMetrics(module, unfinished.IsEmpty ? null : ToMetrics(unfinished));
-        foreach (var status in jobs.Where(HasEvent).Except(before))
+        foreach (var status in jobs.Where(JobStatus.ShowsProgress).Except(before))
         {
             backend.UpdateProgress(ToEvent(status));
         }
 
-        foreach (var id in before.Where(HasEvent).Select(EventId).Except(jobs.Where(HasEvent).Select(EventId)))
+        var shown = jobs.Where(JobStatus.ShowsProgress).Select(EventId);
+        foreach (var id in before.Where(JobStatus.ShowsProgress).Select(EventId).Except(shown))
         {
             backend.CompleteProgress(id);
         }

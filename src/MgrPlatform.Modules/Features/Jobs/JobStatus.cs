@@ -39,6 +39,9 @@ internal sealed record JobStatus(string Module, JobRecord Job, string? WaitingFo
         }
     }
 
+    /// <summary>Whether the job has a progress event, in <c>ceph -s</c> and in Ceph's <c>progress</c> module.</summary>
+    public static bool ShowsProgress(JobStatus status) => status.Job is { IsFinished: false, Progress: not null };
+
     /// <summary>Writes its members into the current object, except for the state.</summary>
     public void Write(Utf8JsonWriter writer)
     {
