@@ -103,7 +103,7 @@ internal sealed partial class RunMarker(string directory, string daemon, ILogger
         }
     }
 
-    /// <summary>Runs when the process exits by itself, with any exit code. A fatal signal or an unhandled exception skips it.</summary>
+    /// <summary>Runs at a normal exit of the process, with any exit code. A fatal signal or an unhandled exception skips it.</summary>
     private static void Remove(FileStream file)
     {
         var removal = new Thread(() =>
