@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import builtins
 import enum
 import functools
 import inspect
@@ -9,77 +10,52 @@ import re
 import typing
 from typing import Any, Callable, Mapping
 
-from .argtypes import signature_of
+from .argtypes import _without_alias, signature_of
+from .route_inputs import Input, RouteRequest, names_in_body
 from .shapes import (Choice, Collection, Either, Field, InvalidRequest, Limited, Named, Opaque, Record, Scalar, Schema, Shape,
-                     Unresolved, alternatives, find, is_dataclass, plain, resolve, shape_of)
+                     Unresolved, alternatives, find, is_dataclass, leaves, resolve, shape_of)
 
 _ANY_MEDIA = "*/*"
 _JSON = "application/json"
 _NONE = type(None)
 
 
-class _Request(typing.Protocol):
-    params: dict[str, str]
-    query: dict[str, list[str]]
-    body: bytes
-
-    def json(self) -> Any: ...
-
-
 def _is_request(annotation: Any, hint: Any) -> bool:
     """The class may be imported only for type checkers, so the text is compared. A module can have its own class of that name."""
-    is_own = is_dataclass(hint) or hasattr(hint, "__required_keys__") or _has_field(hint)
-    return not is_own and re.search(r"\bRequest\b", str(annotation)) is not None
+    if not _mentions(annotation, "Request") or _has_field(hint) or _has_hidden_field(annotation, hint):
+        return False
+    return not any(isinstance(shape, (Scalar, Collection, Record)) for shape in leaves(shape_of(hint, {})))
 
 
-def _has_field(hint: Any) -> bool:
-    return isinstance(hint, Field) or any(_has_field(part) for part in typing.get_args(hint))
+def _mentions(annotation: Any, names: str) -> bool:
+    return re.search(r"\b(%s)\b" % names, str(annotation)) is not None
+
+
+def _has_field(hint: Any, aliases: tuple[Any, ...] = ()) -> bool:
+    if (meaning := _without_alias(hint)) is not hint:
+        return hint not in aliases and _has_field(meaning, (*aliases, hint))
+    return isinstance(hint, Field) or any(_has_field(part, aliases) for part in typing.get_args(hint))
+
+
+def _has_hidden_field(annotation: Any, hint: Any) -> bool:
+    return hint is Unresolved and _mentions(annotation, "Field")
 
 
 def _has_useless_limit(shape: Shape) -> bool:
     return isinstance(shape, Limited) and shape.find_useless_limit() is not None
 
 
-class _Input:
-    """A parameter that gets its value from the path, the query or the body."""
+def _is_body_type(shape: Shape) -> bool:
+    return any(isinstance(leaf, Record) or (isinstance(leaf, Opaque) and typing.get_origin(leaf.hint) is dict)
+               or (isinstance(leaf, Collection) and (leaf.kind is dict or _is_body_type(leaf.item))) for leaf in leaves(shape))
 
-    def __init__(self, parameter: inspect.Parameter, shape: Shape, path: str):
-        self.name = parameter.name
-        self.shape = shape
-        self._default = parameter.default
-        self.is_required = parameter.default is parameter.empty
-        inner = shape.inner()
-        self._is_list = isinstance(inner, Collection) and inner.kind is list
-        scalar = inner.item.inner() if isinstance(inner, Collection) and self._is_list else inner
-        self._scalar = scalar if isinstance(scalar, Scalar) else None
-        self.place = "body" if self._scalar is None else "path" if "{%s}" % self.name in path else "query"
 
-    def bind(self, request: _Request, values: dict[str, Any]) -> None:
-        if self._scalar is None:
-            if request.body or self.is_required:
-                try:
-                    values[self.name] = self.shape.read(request.json(), "$")
-                except RecursionError:
-                    raise InvalidRequest("the request's body is nested too deeply") from None
-            return
-        texts = [request.params[self.name]] if self.place == "path" else request.query.get(self.name)
-        if not texts:
-            if self.is_required:
-                raise InvalidRequest("missing required parameter %s" % self.name)
-            return
-        if len(texts) > 1 and not self._is_list:
-            raise InvalidRequest("%s is given more than once" % self.name)
-        given = [self._scalar.from_text(text) for text in texts]
-        values[self.name] = self.shape.read(given if self._is_list else given[0], self.name)
-
-    def describe(self, named: Named) -> dict[str, Any]:
-        schema = self.shape.schema(named, is_input=True)
-        if self.place == "body":
-            return {"required": self.is_required, "schema": schema}
-        schema.update(schema.pop("anyOf", [{}])[0])  # A URL has no null.
-        if isinstance(default := plain(self._default), (str, int, bool)):
-            schema["default"] = default
-        return {"name": self.name, "in": self.place, "required": self.is_required, "schema": schema}
+def _class_variables(function: Any, namespace: dict[str, Any]) -> dict[str, Any]:
+    """What a postponed annotation can name in the method's class. A method such as `list` must not hide the type."""
+    scope: Mapping[str, Any] = namespace
+    for name in getattr(function, "__qualname__", "").split(".")[:-1]:
+        scope = getattr(scope.get(name), "__dict__", {})
+    return {name: value for name, value in scope.items() if name not in namespace and not hasattr(builtins, name)}
 
 
 class RouteSignature:
@@ -88,37 +64,52 @@ class RouteSignature:
     def __init__(self, method: Callable[..., Any], path: str, responses: Mapping[int, Any] | None):
         self._signature = signature_of(method)
         self._namespace = getattr(inspect.unwrap(method), "__globals__", {})
+        self._class_variables = _class_variables(inspect.unwrap(method), self._namespace)
         self._responses = responses
-        self._inputs: list[_Input] = []
+        self._inputs: list[Input] = []
+        self._private: list[inspect.Parameter] = []
         self._request_name: str | None = None
         self.problem: str | None = None
+        self.warnings: list[str] = []
+        """The mistakes that make the route refuse requests which its author means to accept."""
         self.unbound: list[str] = []
         """The parameters that keep their defaults."""
         parameters = list(self._signature.parameters.values())
-        self._request_is_first = bool(parameters) and self._takes_request(parameters[0])
+        first = parameters[0] if parameters and self._takes_request(parameters[0]) else None
+        self._request_is_first = first is not None
         # A decorator may supply further arguments itself, and a client must not be able to choose those.
         needs_field = self._request_is_first and hasattr(method, "__wrapped__")
         for parameter in parameters[self._request_is_first:]:
             if parameter.kind not in (parameter.VAR_POSITIONAL, parameter.VAR_KEYWORD):
                 self._add(parameter, path, needs_field)
+        self._has_request = self._request_is_first or self._request_name is not None
         placeholders = re.findall(r"\{(.*?)\}", path)
-        first = parameters[0] if self._request_is_first else None
         self.mistaken_for_request = first.name if first and first.annotation is first.empty and first.name in placeholders else None
         """A parameter that has the name of a placeholder, but gets the request."""
-        unused = [name for name in placeholders if all(bound.name != name for bound in self._inputs)]
+        unused = [name for name in placeholders if name not in self._signature.parameters]
         required = [bound.name for bound in self._inputs if bound.place == "query" and bound.is_required]
-        if unused and required and not (first or self._request_name or self.problem):
+        if unused and required and not (self._has_request or self.problem):
             self.problem = "no parameter gets {%s} of the path, and '%s' is not in the path; use one name" % (unused[0], required[0])
+        self._body = next((bound for bound in self._inputs if bound.place == "body"), None)
+        self._unread_body = None if self._body else next((one.name for one in self._private if self._looks_like_body(one)), None)
+        self._unread_names = [parameter.name for parameter in self._private]
+        if first and first.name != "request" and first.kind is not first.VAR_POSITIONAL and not _mentions(first.annotation, "Request"):
+            self._unread_names.append(first.name)
+        self._unread_placeholder = self._find_unread_placeholder(placeholders)
 
     def _takes_request(self, first: inspect.Parameter) -> bool:
         """False if the parameter is an argument of a command, where a request would count as a flag that is set."""
         hint = self._hint(first.annotation)
-        if first.annotation is first.empty or any(one in (object, Any) for one in alternatives(hint)):
+        if _is_request(first.annotation, hint):
             return True
-        return _is_request(first.annotation, hint) or (hint is Unresolved and re.search(r"\bAny\b", str(first.annotation)) is not None)
+        if first.default is not first.empty and first.default is not None:
+            return False
+        if hint is Unresolved:
+            return _mentions(first.annotation, "Any") and not _mentions(first.annotation, "[Dd]ict|[Ll]ist|Mapping|Sequence|Field")
+        return any(one in (object, Any) for one in alternatives(hint))
 
     def _hint(self, annotation: Any) -> Any:
-        return Any if annotation is inspect.Parameter.empty else resolve(annotation, self._namespace)
+        return Any if annotation is inspect.Parameter.empty else resolve(annotation, self._namespace, self._class_variables)
 
     def _add(self, parameter: inspect.Parameter, path: str, needs_field: bool) -> None:
         hint = self._hint(parameter.annotation)
@@ -127,12 +118,16 @@ class RouteSignature:
             return
         # Without a Field, a default can be a switch that the author never meant to offer to clients.
         if (needs_field or parameter.default is not parameter.empty) and not _has_field(hint):
-            self.unbound += [] if needs_field else [parameter.name]
+            self._private.append(parameter)
+            if _has_hidden_field(parameter.annotation, hint):
+                self.warnings.append("the annotation of '%s' cannot be evaluated, so no request can set it" % parameter.name)
+            elif not needs_field:
+                self.unbound.append(parameter.name)
             return
         if _is_request(parameter.annotation, hint):
             self._request_name = parameter.name
             return
-        bound = _Input(parameter, shape_of(hint, {}), path)
+        bound = Input(parameter, shape_of(hint, {}), path)
         if parameter.annotation is parameter.empty or parameter.kind is parameter.POSITIONAL_ONLY:
             self.problem = "'%s' needs a type annotation, and must not be positional-only" % parameter.name
         elif isinstance(opaque := find(bound.shape, lambda shape: isinstance(shape, Opaque)), Opaque):
@@ -146,16 +141,53 @@ class RouteSignature:
         else:
             self._inputs.append(bound)
 
-    def call(self, method: Callable[..., Any], create_request: Callable[[], _Request]) -> Any:
+    def _looks_like_body(self, private: inspect.Parameter) -> bool:
+        if private.default is private.empty:
+            return False  # Its decorator supplies it, and can have read the body for that.
+        hint = self._hint(private.annotation)
+        if hint is Unresolved:
+            return not self._has_request or _has_hidden_field(private.annotation, hint)
+        return _is_body_type(shape_of(hint, {}))
+
+    def _find_unread_placeholder(self, placeholders: list[str]) -> str | None:
+        """If a parameter has no default, its decorator or its handler can read the placeholder from the request."""
+        for name in placeholders:
+            if name in self._unread_names or (self._body and self._body.name == name):
+                has_default = self._signature.parameters[name].default is not inspect.Parameter.empty
+                if has_default or not self._has_request:
+                    self.warnings.append("'%s' does not get {%s} of the path, so every request is refused; give it a type such as str, "
+                                         "and no default" % (name, name))
+                    return name
+        return self.mistaken_for_request if self.mistaken_for_request in self._unread_names else None
+
+    def call(self, method: Callable[..., Any], create_request: Callable[[], RouteRequest]) -> Any:
         if self.problem is not None:
             raise TypeError("the route %s cannot be called: %s" % (method.__name__, self.problem))
-        if not self._inputs and self._request_name is None:
-            return method(create_request()) if self._request_is_first else method()
+        if not self._signature.parameters:
+            return method()
         request = create_request()
+        self._refuse_unread_values(request)
         values: dict[str, Any] = {} if self._request_name is None else {self._request_name: request}
         for bound in self._inputs:
             bound.bind(request, values)
         return method(request, **values) if self._request_is_first else method(**values)
+
+    def _refuse_unread_values(self, request: RouteRequest) -> None:
+        """Otherwise the handler would act on a default, such as `dry_run=False`, while the client relies on its own value."""
+        if unread := self._unread_placeholder or next((name for name in self._unread_names if request.query.get(name)), None):
+            raise InvalidRequest("this route does not accept the parameter %s" % unread)
+        if not request.body:
+            return
+        if self._unread_body is not None:
+            raise InvalidRequest("this route does not accept a body for %s" % self._unread_body)
+        if self._has_request:
+            return
+        readers = leaves(self._body.shape) if self._body else []
+        absent = self._unread_names + [one.name for one in self._inputs if one.place == "query" and not request.query.get(one.name)]
+        if absent := [name for name in absent if not any(shape.member(name) for shape in readers)]:
+            sent = names_in_body(request)
+            if unread := next((name for name in absent if name in sent), None):
+                raise InvalidRequest("this route does not read the parameter %s from the body" % unread)
 
     @functools.cached_property
     def returns_objects(self) -> bool:

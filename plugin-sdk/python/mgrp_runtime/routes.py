@@ -224,11 +224,12 @@ class _Route(Handler):
             return
         if signature.problem is not None:
             warnings.append("the route %s cannot be called: %s" % (method, signature.problem))
+        warnings.extend("in the route %s, %s" % (method, warning) for warning in signature.warnings)
         if (name := signature.mistaken_for_request) is not None:
             notes.append("'%s' of the route %s gets the Request; to get {%s} of the path, write %s: str" % (name, method, name, name))
         if signature.unbound and not _command_permissions(cls, method):
-            notes.append("'%s' of the route %s keeps its default; to read it from the request, annotate it with a Field, "
-                         "as in Annotated[int, Field()]" % (signature.unbound[0], method))
+            notes.append("'%s' of the route %s keeps its default, and a request that sends it gets status 400; to read it, annotate "
+                         "it with a Field, as in Annotated[int, Field()]" % (signature.unbound[0], method))
 
     def declare(self, cls: type, method: str) -> dict[str, Any]:
         needed = _command_permissions(cls, method)

@@ -98,6 +98,10 @@ class Shape:
         """The shape without its limits, and without None."""
         return self
 
+    def member(self, key: str | int) -> Shape | None:
+        """The shape that reads this member of an object or this item of a list. None if it is ignored."""
+        return self
+
 
 class Opaque(Shape):
     """A type that no request can give. As a result, it has the schema `kind`."""
@@ -117,7 +121,7 @@ class Scalar(Shape):
     def read(self, value: Any, path: str) -> Any:
         if self.kind is float and type(value) is int and abs(value) < 1e308:
             return float(value)
-        if self.kind is int and type(value) is float and value.is_integer():
+        if self.kind is int and type(value) is float and value.is_integer() and abs(value) < 2 ** 53:  # A larger one may be rounded.
             return int(value)
         if type(value) is not self.kind or (isinstance(value, float) and not math.isfinite(value)):
             raise InvalidRequest("%s must be %s" % (path, _EXPECTED[self.kind]))
@@ -134,6 +138,9 @@ class Scalar(Shape):
     def schema(self, named: Named, is_input: bool) -> Schema:
         return {"type": _KINDS[self.kind]}
 
+    def member(self, key: str | int) -> Shape | None:
+        return None
+
 
 class Choice(Scalar):
     """A Literal or an Enum. `pairs` has each JSON value with its value in Python."""
@@ -147,6 +154,13 @@ class Choice(Scalar):
             if sent == value and type(sent) is type(value):
                 return meant
         raise InvalidRequest("%s must be one of %s" % (path, ", ".join(str(sent) for sent, _ in self.pairs)))
+
+    def allows(self, value: Any) -> bool:
+        return any(sent == value and type(sent) is type(value) for sent, _ in self.pairs)
+
+    def from_text(self, text: str) -> Any:
+        kinds = dict.fromkeys(type(sent) for sent, _ in self.pairs)
+        return next(filter(self.allows, (Scalar(kind).from_text(text) for kind in kinds)), text)
 
     def schema(self, named: Named, is_input: bool) -> Schema:
         values = [sent for sent, _ in self.pairs]
@@ -174,19 +188,38 @@ class Collection(Shape):
     def parts(self) -> list[Shape]:
         return [self.item]
 
+    def member(self, key: str | int) -> Shape | None:
+        return self.item if isinstance(key, int) == (self.kind is list) else None
+
 
 class Either(Shape):
     def __init__(self, choices: list[Shape]):
         self._choices = sorted(choices, key=lambda choice: isinstance(choice, Scalar) and choice.kind is _NONE)
+        self._containers = [choice for choice in self._choices if not isinstance(choice.inner(), Scalar)]
 
     def read(self, value: Any, path: str) -> Any:
+        choices = self._choices
+        if len(self._containers) > 1 and isinstance(value, (dict, list)):
+            choices = self._find_complete_choices(value, path)
+        elif type(value) is int:  # A float would round a large number.
+            choices = sorted(choices, key=lambda choice: getattr(choice.inner(), "kind", None) in (float, _NONE))
         errors = []
-        for choice in self._choices:
+        for choice in choices:
             try:
                 return choice.read(value, path)
             except InvalidRequest as error:
                 errors.append(error)
         raise errors[0]
+
+    def _find_complete_choices(self, value: Any, path: str) -> list[Shape]:
+        """A class ignores unknown members, so it must not get a value with a member that another choice would read."""
+        used = {choice: set(_read_members(leaves(choice), value, ())) for choice in self._containers}
+        complete = [choice for choice in used
+                    if all(used[other] <= used[choice] or _has_other_tag(other, choice, value) for other in used)]
+        if not complete:
+            disputed = {".".join(map(str, member)) for one in used.values() for other in used.values() for member in one - other}
+            raise InvalidRequest("%s mixes the members of different types: %s" % (path, ", ".join(sorted(disputed)[:10])))
+        return complete
 
     def schema(self, named: Named, is_input: bool) -> Schema:
         return {"anyOf": [choice.schema(named, is_input) for choice in self._choices]}
@@ -278,6 +311,35 @@ class Record(Shape):
     def parts(self) -> list[Shape]:
         return list(self._members.values())
 
+    def member(self, key: str | int) -> Shape | None:
+        return self._members[key] if isinstance(key, str) and key in self._inputs else None
+
+
+def leaves(shape: Shape) -> list[Shape]:
+    """The choices of a union, or else the shape itself, without limits and without None."""
+    inner = shape.inner()
+    return [leaf for part in inner.parts() for leaf in leaves(part)] if isinstance(inner, Either) else [inner]
+
+
+def _read_members(shapes: list[Shape], value: Any, path: tuple[Any, ...]) -> abc.Iterator[tuple[Any, ...]]:
+    """The paths of the value's members, at every depth, that one of the shapes would read."""
+    for key, item in value.items() if isinstance(value, dict) else enumerate(value) if isinstance(value, list) else ():
+        readers = {leaf for shape in shapes if (member := shape.member(key)) for leaf in leaves(member)}
+        if readers:
+            yield (*path, key)
+            yield from _read_members(list(readers), item, (*path, key))
+
+
+def _has_other_tag(shape: Shape, rival: Shape, value: Any) -> bool:
+    """Whether a Literal or an Enum that both classes have, such as `kind`, shows that the value is not meant for `shape`."""
+    ours, theirs = shape.inner(), rival.inner()
+    if not (isinstance(ours, Record) and isinstance(theirs, Record) and isinstance(value, dict)):
+        return False
+    tags = [(member.inner(), other.inner(), item) for key, item in value.items()
+            if (member := ours.member(key)) and (other := theirs.member(key))]
+    return any(isinstance(tag, Choice) and isinstance(other, Choice) and other.allows(item) and not tag.allows(item)
+               for tag, other, item in tags)
+
 
 def is_dataclass(value: Any) -> bool:
     """Spares a module without dataclasses their import."""
@@ -286,8 +348,11 @@ def is_dataclass(value: Any) -> bool:
 
 def resolve(annotation: Any, namespace: dict[str, Any], local: dict[str, Any] | None = None) -> Any:
     """One annotation at a time, because another one can name a class that is imported only for type checkers."""
-    holder = type("Holder", (), {"__annotations__": {"value": annotation}})
     try:
+        if sys.version_info < (3, 10):
+            from .union_syntax import evaluate
+            annotation = evaluate(annotation, namespace, local or {})
+        holder = type("Holder", (), {"__annotations__": {"value": annotation}})
         return typing.get_type_hints(holder, namespace, local or {}, include_extras=True)["value"]
     except (NameError, AttributeError, TypeError, SyntaxError):
         return Unresolved
@@ -307,12 +372,14 @@ def alternatives(hint: Any) -> list[Any]:
     return [one for part in typing.get_args(hint) for one in alternatives(part)] if _is_union(hint) else [hint]
 
 
-def shape_of(hint: Any, known: dict[Any, Shape]) -> Shape:
-    """`known` has the classes that were met before, so that a class can contain itself."""
-    hint = _without_alias(_NONE if hint is None else getattr(hint, "__supertype__", hint))
+def shape_of(hint: Any, known: dict[Any, Shape], aliases: tuple[Any, ...] = ()) -> Shape:
+    """`known` has the classes that were met before, so that a class can contain itself. `aliases` are those that contain the hint."""
+    hint = _NONE if hint is None else getattr(hint, "__supertype__", hint)
+    if (meaning := _without_alias(hint)) is not hint:
+        return Opaque(hint) if hint in aliases else shape_of(meaning, known, (*aliases, hint))
     origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
     if origin is typing.Annotated:
-        shape = shape_of(arguments[0], known)
+        shape = shape_of(arguments[0], known, aliases)
         for mark in arguments[1:]:
             if isinstance(mark, (Field, Argument)):
                 shape = Limited(shape, mark if isinstance(mark, Field) else Field(mark.desc))
@@ -320,12 +387,12 @@ def shape_of(hint: Any, known: dict[Any, Shape]) -> Shape:
     if getattr(origin, "_name", None) in ("Required", "NotRequired", "ReadOnly"):
         return shape_of(arguments[0], known)
     if _is_union(hint):
-        return Either([shape_of(argument, known) for argument in arguments])
+        return Either([shape_of(argument, known, aliases) for argument in arguments])
     if origin in _SEQUENCES:
-        return Collection(list, shape_of(arguments[0] if arguments else Any, known))
+        return Collection(list, shape_of(arguments[0] if arguments else Any, known, aliases))
     if origin in _MAPPINGS:
         is_text = not arguments or arguments[0] in (str, Any)
-        return Collection(dict, shape_of(arguments[1] if arguments else Any, known)) if is_text else Opaque(hint, "object")
+        return Collection(dict, shape_of(arguments[1] if arguments else Any, known, aliases)) if is_text else Opaque(hint, "object")
     if origin is typing.Literal:
         return _choice(hint, arguments)
     return Shape() if hint in (Any, object) else _class_shape(hint, known) if isinstance(origin, type) and origin is hint else Opaque(hint)

@@ -93,8 +93,11 @@ class Annotations(unittest.TestCase):
             self.assertEqual((400, {"error": message}), (response.status, response.json()))
 
     def test_a_client_sets_neither_a_plain_default_nor_the_argument_of_a_decorator(self):
-        self.assertEqual([False], self.loaded.route("GET", "/switch", query={"secrets": ["true"]}).json())
-        self.assertEqual("ada", self.loaded.route("GET", "/wrapped", query={"user": ["root"]}, caller="ada").text)
+        self.assertEqual([False], self.loaded.route("GET", "/switch", query={"other": ["true"]}).json())
+        self.assertEqual("ada", self.loaded.route("GET", "/wrapped", caller="ada").text)
+        for path, name in ("/switch", "secrets"), ("/wrapped", "user"):
+            response = self.loaded.route("GET", path, query={name: ["true"]}, caller="ada")
+            self.assertEqual((400, {"error": "this route does not accept the parameter " + name}), (response.status, response.json()))
         self.assertRegex(*self.loaded.declarations["notes"], "^'secrets' of the route switch keeps its default")
         self.assertRegex(*self.loaded.declarations["warnings"], r"^the route broken cannot be called: 'when' has the type set\[int\]")
 
