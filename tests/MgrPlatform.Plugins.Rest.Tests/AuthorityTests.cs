@@ -65,6 +65,63 @@ public sealed class AuthorityTests
     }
 
     [Fact]
+    public async Task A_name_with_a_final_dot_is_valid_without_it()
+    {
+        await using var rest = await StartAsync([], change: static setup => setup.Options["server_names"] = "api.example.com.");
+
+        Assert.Contains("api.example.com", DnsNamesOf(rest.Host.Store["crt"]));
+        Assert.DoesNotContain(DnsNamesOf(rest.Host.Store["crt"]), static name => name.EndsWith('.'));
+    }
+
+    [Fact]
+    public async Task A_stored_certificate_with_a_final_dot_is_issued_again()
+    {
+        var (first, trusted) = await RunAsync(Store.Empty.Add(SampleKey, Sample));
+        var record = JsonNode.Parse(Sample)!;
+        using var issuer = X509Certificate2.CreateFromPem($"{record["certificate"]}", $"{record["key"]}");
+        using var current = X509Certificate2.CreateFromPem(first["crt"]);
+        var request = new CertificateRequest(current.SubjectName, current.PublicKey, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        DnsNamesOf(first["crt"]).Append("api.example.com.").ToList().ForEach(names.AddDnsName);
+        names.AddIpAddress(IPAddress.Loopback);
+        names.AddIpAddress(IPAddress.IPv6Loopback);
+        request.CertificateExtensions.Add(names.Build());
+        using var dotted = request.Create(issuer, _time.GetUtcNow(), current.NotAfter, [1]);
+
+        var (store, printed) = await RunAsync(first.SetItem("crt", $"{dotted.ExportCertificatePem()}\n{trusted}"));
+
+        Assert.Contains("api.example.com", DnsNamesOf(store["crt"]));
+        Assert.Equal(trusted, printed);
+    }
+
+    [Fact]
+    public async Task The_file_from_a_time_when_the_clock_was_ahead_works_after_its_correction()
+    {
+        _time.SkippedDays = 30;
+        var (first, trusted) = await RunAsync([]);
+        _time.SkippedDays = 0;
+
+        await using var rest = await StartAsync(first);
+
+        await ConnectAsync(rest, "localhost", trusted);
+    }
+
+    [Fact]
+    public async Task A_stored_CA_that_is_not_valid_yet_gets_an_earlier_start_and_keeps_its_key()
+    {
+        var (first, trusted) = await RunAsync(Store.Empty.Add(SampleKey, Sample));
+        using var sample = X509Certificate2.CreateFromPem(trusted);
+        _time.SkippedDays = (sample.NotBefore.ToUniversalTime() - _time.GetUtcNow().UtcDateTime).Days - 30;
+
+        await using var rest = await StartAsync(first);
+
+        await ConnectAsync(rest, "localhost", await ShowAsync(rest));
+        AssertLogged(rest, "The CA's certificate was not valid before");
+        _time.SkippedDays += 60;
+        await ConnectAsync(rest, "localhost", trusted);
+    }
+
+    [Fact]
     public async Task A_self_signed_certificate_is_kept_until_the_switch_and_the_printed_file_works_on_both_sides()
     {
         var old = SelfSigned();
@@ -262,6 +319,12 @@ public sealed class AuthorityTests
 
     private static void AssertLogged(RestFixture rest, string start) =>
         Assert.Contains(rest.Host.Log, line => line.Message.StartsWith(start, StringComparison.Ordinal));
+
+    private static List<string> DnsNamesOf(string pem)
+    {
+        using var certificate = X509Certificate2.CreateFromPem(pem);
+        return [.. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().Single().EnumerateDnsNames()];
+    }
 
     private static async Task<string> ShowAsync(RestFixture rest) => (await rest.Host.CommandAsync("rest cert show")).Output;
 

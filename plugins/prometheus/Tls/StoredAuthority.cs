@@ -20,7 +20,7 @@ internal sealed class StoredAuthority(ModuleStore store, TimeProvider time)
         using var rootKey = root.GetRSAPrivateKey()
             ?? throw new CryptographicException($"mgr/prometheus/{PrivateKeyKey} is not an RSA key");
         var alternatives = new SubjectAlternativeNameBuilder();
-        foreach (var name in names.Distinct())
+        foreach (var name in names.Select(static name => name.TrimEnd('.')).Distinct())
         {
             if (IPAddress.TryParse(name, out var address))
             {
@@ -77,8 +77,9 @@ internal sealed class StoredAuthority(ModuleStore store, TimeProvider time)
         using var key = RSA.Create(3072);
         var request = new CertificateRequest("CN=cephadm-root", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
-        var now = time.GetUtcNow();
-        var root = request.CreateSelfSigned(now.AddDays(-1), now.AddYears(10));
+
+        // It must be valid even if the clock is ahead now.
+        var root = request.CreateSelfSigned(new DateTimeOffset(2000, 1, 1, 0, 0, 0, TimeSpan.Zero), time.GetUtcNow().AddYears(10));
 
         // The certificate is removed first and written last, so that an interruption leaves no mismatched pair.
         await store.RemoveAsync(CertificateKey, cancellationToken);

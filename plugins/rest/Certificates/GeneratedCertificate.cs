@@ -137,7 +137,8 @@ internal sealed class GeneratedCertificate(ModuleHost host, ILogger log)
         {
             await IssueAsync(stored.PublicKey, names, kept: isSwitch ? ServerProfile.NamesOf(stored) : []);
         }
-        else if (names.Required.Except(ServerProfile.NamesOf(stored)).Any())
+        else if (names.Required.Except(ServerProfile.NamesOf(stored)).Any() || ServerProfile.HasFinalDot(stored)
+            || IsInFuture(CertificateAuthority.Find(host.Store, FindIssuerKey()!)))
         {
             await IssueAsync(stored.PublicKey, names, kept: ServerProfile.NamesOf(stored));
         }
@@ -174,6 +175,15 @@ internal sealed class GeneratedCertificate(ModuleHost host, ILogger log)
                 $"its CA in mgr/rest/{issuer} is missing, damaged or of a later format; restore that key or upgrade mgrp, "
                     + "or replace the CA with 'ceph config-key rm mgr/rest/crt'")
             : await FindOrCreateAuthorityAsync();
+        if (IsInFuture(authority))
+        {
+            log.LogWarning(
+                "The CA's certificate was not valid before {Start:u}, so it is replaced; until then, clients need the output of "
+                    + "'ceph rest cert show'",
+                authority.ValidFrom);
+            authority = await authority.StartEarlierAsync(host.Store);
+        }
+
         return authority.Issue(key, [.. names.Required, .. await ListManagersAsync(), .. kept], host.Time.GetUtcNow());
     }
 
@@ -207,6 +217,8 @@ internal sealed class GeneratedCertificate(ModuleHost host, ILogger log)
 
     private async Task<CertificateAuthority> FindOrCreateAuthorityAsync() =>
         CertificateAuthority.FindNewest(host.Store) ?? await CertificateAuthority.CreateAsync(host.Store, host.Time.GetUtcNow());
+
+    private bool IsInFuture(CertificateAuthority? authority) => authority?.ValidFrom > host.Time.GetUtcNow().UtcDateTime;
 
     private bool IsDue(X509Certificate2 certificate, TimeSpan margin) =>
         certificate.NotAfter.ToUniversalTime() - margin <= host.Time.GetUtcNow().UtcDateTime;

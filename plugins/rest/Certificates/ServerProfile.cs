@@ -18,6 +18,7 @@ internal static class ServerProfile
     /// <returns>The spelling that is read back from a certificate; null if a certificate cannot have this name.</returns>
     public static string? Normalize(string name)
     {
+        name = name.EndsWith('.') ? name[..^1] : name; // RFC 5280 allows no final dot, and Go, Java and Python refuse one.
         if (Uri.CheckHostName(name) == UriHostNameType.Unknown || !System.Text.Ascii.IsValid(name))
         {
             return null;
@@ -33,6 +34,9 @@ internal static class ServerProfile
     public static string[] NamesOf(X509Certificate2 certificate) => Normalize(
         certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
             .SelectMany(static names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(static ip => ip.ToString()))));
+
+    public static bool HasFinalDot(X509Certificate2 certificate) => certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+        .SelectMany(static names => names.EnumerateDnsNames()).Any(static name => name.EndsWith('.'));
 
     public static void AddTo(CertificateRequest request, IEnumerable<string> names)
     {

@@ -92,7 +92,7 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         var host = request.Host.Host;
         var known = $"localhost {Dns.GetHostName()} {allowedHosts()}".Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
         var isKnown = host.Length == 0 || IPAddress.TryParse(host, out _)
-            || known.Any(name => name == "*" || name.Equals(host, StringComparison.OrdinalIgnoreCase));
+            || known.Any(name => name == "*" || name.TrimEnd('.').Equals(host.TrimEnd('.'), StringComparison.OrdinalIgnoreCase));
         return isKnown ? new Caller("", IsReadOnly: false, IsValid: () => !isEnabled()) : throw new ProblemException(
             StatusCodes.Status403Forbidden,
             $"host name '{host}' is not allowed while authentication is disabled; add it to the option mgr/rest/allowed_hosts");
