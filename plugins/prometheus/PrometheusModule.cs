@@ -89,8 +89,13 @@ public sealed class PrometheusModule : ServerModule
     [ModuleCommand("healthcheck history clear", Description = "Clear the history of health checks")]
     public async Task<string> ClearHistoryAsync(CancellationToken cancellationToken)
     {
-        await Host.Store.SetAsync(HealthHistory.Key, "{}", cancellationToken);
-        _unsavedHistory = null;
+        await Host.Store.TransactAsync(
+            store =>
+            {
+                _unsavedHistory = null;
+                return store.SetAsync(HealthHistory.Key, "{}", cancellationToken);
+            },
+            cancellationToken);
         return "healthcheck history cleared";
     }
 
@@ -212,7 +217,8 @@ public sealed class PrometheusModule : ServerModule
             return;
         }
 
-        var now = History.With(health, Host.Time.GetUtcNow(), HealthcheckHistoryMaxEntries);
+        HealthHistory Update() => History.With(health, Host.Time.GetUtcNow(), HealthcheckHistoryMaxEntries);
+        var now = Update();
         if (health.At("checks").At("MGR_MONITORS_UNREACHABLE").ValueKind == JsonValueKind.Object)
         {
             // A write would wait for the monitors, and the manager could not reload or restart this module until they return.
@@ -222,7 +228,9 @@ public sealed class PrometheusModule : ServerModule
 
         if (!now.Checks.SequenceEqual(StoredHistory.Checks))
         {
-            await Host.Store.SetAsync(HealthHistory.Key, now.ToJson(), cancellationToken);
+            // The history is read again, because a command may have cleared it meanwhile.
+            await Host.Store.TransactAsync(
+                store => store.SetAsync(HealthHistory.Key, Update().ToJson(), cancellationToken), cancellationToken);
         }
 
         _unsavedHistory = null;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -6,6 +7,7 @@ using System.Text.Json;
 using MgrPlatform.Plugins.Prometheus.Images;
 using MgrPlatform.Plugins.Prometheus.Metrics;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Sdk;
 
 namespace MgrPlatform.Plugins.Prometheus.Tests;
@@ -144,6 +146,33 @@ public sealed class MetricTests
 
         var check = HealthHistory.Parse(exporter.Host.Store[HealthHistory.Key]).Checks[Code];
         Assert.Equal((1L, false), (check.Count, check.Active));
+    }
+
+    [Fact]
+    public async Task A_check_that_appears_while_the_history_is_cleared_does_not_bring_the_old_ones_back()
+    {
+        const string Stored = """{"OLD":{"name":"OLD","severity":"HEALTH_WARN","first_seen":0,"last_seen":60,"count":2,"active":false}}""";
+        var (monitors, isCleared, writes) = (new TaskCompletionSource(), new TaskCompletionSource(), new ConcurrentQueue<string>());
+        await using var exporter = await ExporterFixture.StartAsync(setup =>
+        {
+            setup.Store[HealthHistory.Key] = Stored;
+            setup.BeforeStoreWrite = key =>
+            {
+                writes.Enqueue(key);
+                return writes.Count == 1 ? monitors.Task : isCleared.Task;
+            };
+        });
+        var clearing = exporter.Host.CommandAsync("healthcheck history clear");
+        await Eventually.SeeAsync(() => writes.Count, static count => count == 1, "the write has begun", Token);
+
+        exporter.Host.SetDocument("health", """{"status": "HEALTH_WARN", "checks": {"NEW": {"severity": "HEALTH_WARN"}}}""");
+        await Eventually.SeeAsync(() => writes.Count + exporter.Host.WaitingTransactions, static count => count == 2, "NEW is seen", Token);
+        monitors.SetResult();
+        await clearing;
+        isCleared.SetResult();
+
+        await exporter.Host.UntilAsync(static host => host.Store[HealthHistory.Key].Contains("NEW", StringComparison.Ordinal));
+        Assert.Equal(["NEW"], HealthHistory.Parse(exporter.Host.Store[HealthHistory.Key]).Checks.Keys);
     }
 
     [Fact]

@@ -28,6 +28,27 @@ public sealed class KeyTests
     }
 
     [Theory]
+    [InlineData("deploy", false)]
+    [InlineData("deploy-2", true)]
+    public async Task A_key_that_is_created_during_the_write_of_another_is_checked_against_it(string name, bool sharesIdentity)
+    {
+        var (monitors, writing) = (new TaskCompletionSource(), new TaskCompletionSource());
+        await using var rest = await StartAsync(
+            setup => setup.BeforeStoreWrite = key =>
+                key.StartsWith("keys", StringComparison.Ordinal) && writing.TrySetResult() ? monitors.Task : Task.CompletedTask,
+            withKey: false);
+        var first = rest.Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = "deploy", ["read_only"] = true });
+        await writing.Task.WaitAsync(Limit, Token);
+
+        var second = rest.Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = name, ["identity"] = "deploy" });
+        await Eventually.SeeAsync(() => second.IsCompleted || rest.Host.WaitingTransactions > 0, static seen => seen, "it has run", Token);
+        monitors.SetResult();
+
+        Assert.Equal(sharesIdentity ? -ErrorCode.Invalid : -ErrorCode.Exists, (await second).Code);
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(rest.ClientWith($"deploy:{(await first).Output}"), "session"));
+    }
+
+    [Theory]
     [InlineData("retired")]
     [InlineData("wall")]
     public async Task A_stale_key_does_not_lock_out_a_valid_key_from_the_same_address(string staleName)

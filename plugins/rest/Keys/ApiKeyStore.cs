@@ -35,56 +35,34 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
     {
         RequireName("key name", name);
         RequireName("identity", grant.Identity);
-        if (Find(name) is { } existing)
-        {
-            // Without the old key's flags, its replacement would be a full key.
-            var advice = Read(name, existing)?.Grant is { } old
-                ? $"create another key with 'ceph auth_key_create NEW_NAME --identity {old.Identity}{old.Flags}'"
-                    + $"{(old.Expires is null ? "" : " and a new --expires")}, and then run 'ceph auth_key_delete {name}'"
-                : $"run 'ceph auth_key_delete {name}' and create it again";
-            throw new CommandException(ErrorCode.Exists, $"key '{name}' already exists and cannot be shown again; to replace it, {advice}");
-        }
-
-        var names = Names().ToList();
-        if (names.Count >= MaxKeys)
-        {
-            throw new CommandException(
-                ErrorCode.TryAgain, $"the limit of {MaxKeys} API keys is reached; delete an unused key");
-        }
-
-        // An operator who expects a new key to inherit the restrictions would otherwise hand out a full key.
-        var others = names.Select(other => Read(other, Find(other))?.Grant).OfType<KeyGrant>()
-            .Where(other => other.Identity == grant.Identity).ToList();
-        if (grant.FindOmittedFlag(others) is { } flag)
-        {
-            throw new CommandException(
-                ErrorCode.Invalid,
-                $"every key of identity '{grant.Identity}' has {flag}, so a further one needs it too; for the same rights, "
-                    + $"run 'ceph auth_key_create {name} --identity {grant.Identity}{others[0].Flags}'");
-        }
-
         var key = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
         var (place, record) = new KeyRecord(KeyHash.Of(key), KeyRecord.Stamp(time.GetUtcNow())!, grant).Write(name);
-        await store.SetAsync(place, record, cancellationToken);
+
+        // In a transaction, no other key is created or deleted between the checks and the write.
+        await store.TransactAsync(
+            changes =>
+            {
+                RequirePlaceFor(name, grant);
+                return changes.SetAsync(place, record, cancellationToken);
+            },
+            cancellationToken);
         return key;
     }
 
     public async Task<bool> DeleteAsync(string name, CancellationToken cancellationToken)
     {
-        if (Find(name) is null)
-        {
-            return false;
-        }
-
-        // Delete all kinds, the hidden ones first. Otherwise a key that was hidden would become valid.
-        foreach (var place in KeyRecord.Prefixes.Reverse().Select(prefix => prefix + name).Where(place => store.Get(place) is not null))
-        {
-            await store.RemoveAsync(place, cancellationToken);
-        }
-
+        var existed = await store.TransactAsync(
+            async changes =>
+            {
+                // Delete all kinds. Otherwise a key that was hidden would become valid.
+                var places = KeyRecord.Prefixes.Select(prefix => prefix + name).Where(place => changes.Get(place) is not null).ToList();
+                await Task.WhenAll(places.Select(place => changes.RemoveAsync(place, cancellationToken)));
+                return places.Count > 0;
+            },
+            cancellationToken);
         _throttles.TryRemove(name, out _);
         _expired.TryRemove(name, out _);
-        return true;
+        return existed;
     }
 
     /// <summary>The caller, if the key with this mark has been verified before and is still valid. Every request calls it.</summary>
@@ -168,6 +146,37 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
         }
 
         return null;
+    }
+
+    private void RequirePlaceFor(string name, KeyGrant grant)
+    {
+        if (Find(name) is { } existing)
+        {
+            // Without the old key's flags, its replacement would be a full key.
+            var advice = Read(name, existing)?.Grant is { } old
+                ? $"create another key with 'ceph auth_key_create NEW_NAME --identity {old.Identity}{old.Flags}'"
+                    + $"{(old.Expires is null ? "" : " and a new --expires")}, and then run 'ceph auth_key_delete {name}'"
+                : $"run 'ceph auth_key_delete {name}' and create it again";
+            throw new CommandException(ErrorCode.Exists, $"key '{name}' already exists and cannot be shown again; to replace it, {advice}");
+        }
+
+        var names = Names().ToList();
+        if (names.Count >= MaxKeys)
+        {
+            throw new CommandException(
+                ErrorCode.TryAgain, $"the limit of {MaxKeys} API keys is reached; delete an unused key");
+        }
+
+        // An operator who expects a new key to inherit the restrictions would otherwise hand out a full key.
+        var others = names.Select(other => Read(other, Find(other))?.Grant).OfType<KeyGrant>()
+            .Where(other => other.Identity == grant.Identity).ToList();
+        if (grant.FindOmittedFlag(others) is { } flag)
+        {
+            throw new CommandException(
+                ErrorCode.Invalid,
+                $"every key of identity '{grant.Identity}' has {flag}, so a further one needs it too; for the same rights, "
+                    + $"run 'ceph auth_key_create {name} --identity {grant.Identity}{others[0].Flags}'");
+        }
     }
 
     private (string Prefix, string Record)? Find(string name) => Find(name, store.All);

@@ -33,7 +33,7 @@ export function webhook({ clock, post }) {
   let serving = false;
   let writer;
   let standbys = new Set();
-  let lastUpdate = Promise.resolve();
+  let lastChange = Promise.resolve();
 
   const open = (target, mgr) => {
     const receiver = new Receiver(target, { mgr, clock, post, writer });
@@ -52,17 +52,44 @@ export function webhook({ clock, post }) {
     return receiver;
   };
 
-  // One at a time, so that two commands do not overwrite each other's setting in the store.
-  const update = (name, changes, mgr) => {
-    const done = lastUpdate.then(async () => {
-      const receiver = find(name);
-      const target = { ...receiver.target, ...changes };
-      await mgr.store.setJson(TARGET + name, target);
-      receiver.reconfigure(target);
-    });
-    lastUpdate = done.catch(() => {});
+  // One at a time, so that a command neither overwrites another's setting in the store nor restores a removed webhook.
+  const inTurn = (change) => {
+    const done = lastChange.then(change);
+    lastChange = done.catch(() => {});
     return done;
   };
+
+  const update = (name, changes, mgr) => inTurn(async () => {
+    const receiver = find(name);
+    const target = { ...receiver.target, ...changes };
+    await mgr.store.setJson(TARGET + name, target);
+    receiver.reconfigure(target);
+  });
+
+  const add = (target, mgr) => inTurn(async () => {
+    if (receivers.has(target.name)) {
+      throw new CommandError('EEXIST', `webhook "${target.name}" already exists: remove it first with "webhook rm ${target.name}"`);
+    }
+    if (receivers.size >= MAX_TARGETS) {
+      throw new CommandError('ENOSPC', `the limit of ${MAX_TARGETS} webhooks is reached: remove one first with "webhook rm"`);
+    }
+    const receiver = open(target, mgr);
+    try {
+      await mgr.store.setJson(TARGET + target.name, target);
+    } catch (error) {
+      receivers.delete(target.name);
+      await receiver.stop();
+      throw error;
+    }
+    return receiver;
+  });
+
+  const remove = (name, mgr) => inTurn(async () => {
+    const receiver = find(name);
+    await mgr.store.delete(TARGET + name);
+    receivers.delete(name);
+    await receiver.forget();
+  });
 
   const look = async (mgr, some = receivers.values()) => {
     const checks = firingChecks(await mgr.get('health'));
@@ -106,20 +133,7 @@ export function webhook({ clock, post }) {
         perm: 'rw',
         async handler(args, mgr, call) {
           const target = makeTarget(args, inputText(call.inbuf));
-          if (receivers.has(target.name)) {
-            throw new CommandError('EEXIST', `webhook "${target.name}" already exists: remove it first with "webhook rm ${target.name}"`);
-          }
-          if (receivers.size >= MAX_TARGETS) {
-            throw new CommandError('ENOSPC', `the limit of ${MAX_TARGETS} webhooks is reached: remove one first with "webhook rm"`);
-          }
-          const receiver = open(target, mgr);
-          try {
-            await mgr.store.setJson(TARGET + target.name, target);
-          } catch (error) {
-            receivers.delete(target.name);
-            await receiver.stop();
-            throw error;
-          }
+          const receiver = await add(target, mgr);
           await look(mgr, [receiver])
             .catch((error) => mgr.log.warning('%s: cannot read the current health checks: %s', target.name, error.message));
           return `webhook ${target.name} added: try it with "webhook test ${target.name}"\n`;
@@ -138,10 +152,7 @@ export function webhook({ clock, post }) {
         argHelp: NAME_HELP,
         perm: 'rw',
         async handler({ name }, mgr) {
-          const receiver = find(name);
-          await mgr.store.delete(TARGET + name);
-          receivers.delete(name);
-          await receiver.forget();
+          await remove(name, mgr);
           return `webhook ${name} removed\n`;
         },
       },

@@ -284,3 +284,13 @@ test('A health document that is not there yet tells nothing', async (t) => {
   }
   assert.equal((await host.ls())[0].queued + receiver.requests.length, 0);
 });
+
+test('A setting that is changed while its webhook is removed does not bring the webhook back', async (t) => {
+  const host = await start(t);
+  await host.add('ops', 'http://127.0.0.1:9/hook', plain);
+
+  const [removed, changed] = await Promise.all([host.set('rm', 'ops'), host.set('headers', 'ops', 'X-Team: red')]);
+
+  assert.deepEqual([removed.retval, changed.retval], [0, -2]);
+  assert.deepEqual(Object.keys(host.store).filter((key) => key.startsWith('target/')), []);
+});

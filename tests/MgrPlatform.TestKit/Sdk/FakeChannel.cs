@@ -14,6 +14,7 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
     private readonly Dictionary<string, (long Version, string Json)> _documents =
         setup.Documents.ToDictionary(static pair => pair.Key, static pair => (1L, pair.Value));
 
+    private readonly Queue<TaskCompletionSource> _transactions = [];
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public ImmutableList<LoggedLine> Log { get; private set; } = [];
@@ -26,6 +27,9 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
 
     /// <summary>By the metric's name and its labels as JSON.</summary>
     public ConcurrentDictionary<string, JsonNode> Series { get; } = [];
+
+    /// <summary>The number of transactions that wait for the open one.</summary>
+    public int WaitingTransactions => Math.Max(0, _transactions.Count - 1);
 
     public string? Uri { get; private set; }
 
@@ -52,6 +56,11 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
         if (setup.Denied.Contains(method))
         {
             throw new ModuleCallException(-ErrorCode.AccessDenied, $"the manifest does not allow {method}");
+        }
+
+        if (method == "begin_transaction")
+        {
+            await WaitForTurnAsync();
         }
 
         var writes = method switch
@@ -113,6 +122,19 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
 
     private void Signal() => Interlocked.Exchange(ref _changed, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 
+    private Task WaitForTurnAsync()
+    {
+        var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_gate)
+        {
+            _transactions.Enqueue(turn);
+            _transactions.Peek().TrySetResult();
+        }
+
+        Signal();
+        return turn.Task;
+    }
+
     private void RecordMetrics(JsonObject changes)
     {
         foreach (var series in changes["removed"]?.AsArray() ?? [])
@@ -156,6 +178,8 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
                 return new JsonObject { ["transaction"] = 1 };
             case "end_transaction":
                 WritesOf(parameters).ToList().ForEach(write => Store("store", setup.Store, write.Key, (string?)write.Value));
+                _transactions.TryDequeue(out _);
+                _transactions.FirstOrDefault()?.TrySetResult();
                 break;
             case "set_health_checks":
                 Health = parameters["checks"]!.AsObject()

@@ -47,6 +47,8 @@ public sealed class FakeModuleHost<TModule> : IAsyncDisposable
     /// <summary>Lines such as <c>[warning] text</c>.</summary>
     public ImmutableList<string> ClusterLog => _channel.ClusterLog;
 
+    public int WaitingTransactions => _channel.WaitingTransactions;
+
     public ImmutableList<SentCommand> SentCommands => _channel.SentCommands;
 
     public ImmutableDictionary<string, ModuleHealthCheck> Health => _channel.Health;
