@@ -46,6 +46,39 @@ public sealed class ChangeTests
     }
 
     [Fact]
+    public async Task The_audit_log_shows_which_commands_of_a_change_have_failed_or_were_not_sent()
+    {
+        await using var rest = await RestFixture.StartAsync(static options => options.AnswerCommand = static (_, command) =>
+            (string?)command["key"] == "nodown" ? CommandReply.Failure(ErrorCode.AccessDenied, "no") : CommandReply.Success());
+
+        var (_, accepted) = await rest.SendAsync("PATCH", "cluster/osd_config", """{"noup": true, "nodown": true, "noin": true}""");
+        await rest.CompletedAsync(accepted);
+
+        Assert.Equal(
+            [
+                "key 'ada' sends 'osd set' key=noup", "key 'ada' sends 'osd set' key=nodown", "key 'ada' sends 'osd set' key=noin",
+                "'osd set' key=nodown from key 'ada' failed with error -13", "'osd set' key=noin from key 'ada' was not sent",
+            ],
+            rest.Host.ClusterLog.Select(static line => line.Split("rest: ")[1]));
+    }
+
+    [Theory]
+    [InlineData("PATCH", "cluster/osd_config", """{"noup": true}""")]
+    [InlineData("POST", "command", """{"prefix": "webhook add", "url": "u"}""")]
+    public async Task The_audit_log_shows_a_command_that_the_manager_has_refused(string method, string path, string body)
+    {
+        await using var rest = await RestFixture.StartAsync(static options => options.AnswerCommand = static (_, command) =>
+            (string?)command["prefix"] == "get_command_descriptions"
+                ? CommandReply.Success(SmallCluster.Commands)
+                : throw new ModuleCallException(-ErrorCode.AccessDenied, "the manifest does not allow it"));
+
+        await rest.SendAsync(method, path, body);
+
+        await rest.Host.UntilAsync(static host => host.ClusterLog.Count == 2);
+        Assert.EndsWith("from key 'ada' failed with error -13", rest.Host.ClusterLog[1], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_change_that_is_already_applied_returns_304()
     {
         await using var rest = await RestFixture.StartAsync();

@@ -69,7 +69,6 @@ internal static class CommandRoutes
         prefix = prefix.Length > 0 ? prefix : map.Text("prefix") ?? throw ProblemException.BadRequest(
             "no command given; send {\"prefix\": \"fs status\"}, or POST /api/v2/command/fs/status");
         var audit = new AuditLog(host);
-        string? audited = null;
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
             var (catalog, command) = await find(prefix);
@@ -86,23 +85,19 @@ internal static class CommandRoutes
             }
 
             // The declared permission is not enough to decide this, because some of Ceph's read commands make changes.
-            if (!ReadOnlyAccess.Allows(command) && audited is null)
-            {
-                audited = await DescribeAsync(catalog, command, request, context.RequestAborted);
-                await audit.RecordAsync(context, audited);
-            }
-
+            var audited = ReadOnlyAccess.Allows(command)
+                ? null
+                : await audit.RecordAsync(context, await DescribeAsync(catalog, command, request, context.RequestAborted));
             var input = request.Text("inbuf") ?? "";
             request.Remove("inbuf");
-            var reply = await host.SendCommandAsync(catalog.Target, request, context.RequestAborted, input);
+
+            // The manager finishes a command whose client has left, and the audit log needs its result.
+            var reply = audited is null
+                ? await host.SendCommandAsync(catalog.Target, request, context.RequestAborted, input)
+                : await audited.WatchAsync(async () => await host.SendCommandAsync(catalog.Target, request, CancellationToken.None, input));
             var isStale = reply.Code == StaleErrno && command.Tag is { } tag && reply.Status.Contains(tag, StringComparison.Ordinal);
             if (!isStale)
             {
-                if (audited is not null && !reply.IsSuccess)
-                {
-                    await audit.RecordFailureAsync(context, audited, reply.Code);
-                }
-
                 await WriteAsync(context, prefix, reply);
                 return;
             }

@@ -34,15 +34,15 @@ internal sealed class AuditLog(ModuleHost host)
     /// <summary>Call it right before the command is sent.</summary>
     /// <param name="command">From <see cref="Describe"/>.</param>
     /// <inheritdoc cref="RequireValidKey" path="/exception"/>
-    public async Task RecordAsync(HttpContext context, string command)
+    public async Task<AuditedCommand> RecordAsync(HttpContext context, string command)
     {
         RequireValidKey(context);
         await WriteAsync($"{NameOf(context)} sends {command}", context.RequestAborted);
+        return new AuditedCommand(this, command, NameOf(context));
     }
 
-    /// <summary>The error message is left out, because it may repeat a secret.</summary>
-    public Task RecordFailureAsync(HttpContext context, string command, int code) =>
-        WriteAsync($"{command} from {NameOf(context)} failed with error {code}", context.RequestAborted);
+    public async Task WriteAsync(string text, CancellationToken cancellationToken) =>
+        await host.ClusterLogAsync(ClusterLogLevel.Info, $"rest: {text}", cancellationToken, "audit");
 
     /// <summary>Anything but a plain word is quoted, so that a value cannot pose as another part of the line.</summary>
     private static string Format(JsonNode value)
@@ -53,7 +53,4 @@ internal sealed class AuditLog(ModuleHost host)
             : $"\"{JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(text[..Math.Min(text.Length, MaxValueLength)])}\""
                 + (text.Length > MaxValueLength ? "…" : "");
     }
-
-    private async Task WriteAsync(string text, CancellationToken cancellationToken) =>
-        await host.ClusterLogAsync(ClusterLogLevel.Info, $"rest: {text}", cancellationToken, "audit");
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.PluginSdk;
 using Microsoft.AspNetCore.Http;
 
@@ -28,8 +29,9 @@ internal sealed class RequestLog(ModuleHost host, MapWatch watch)
     public UserRequest? Find(string id) => List().FirstOrDefault(request => request.Id == id);
 
     /// <summary>Starts a change and returns at once.</summary>
+    /// <param name="audited">One for each of the plan's commands.</param>
     /// <param name="stopping">Ends the wait, not the change, when the module stops.</param>
-    public UserRequest Submit(ChangePlan plan, CancellationToken stopping)
+    public UserRequest Submit(ChangePlan plan, Queue<AuditedCommand> audited, CancellationToken stopping)
     {
         var request = new UserRequest(plan.Headline, host.Time.GetUtcNow());
         lock (_gate)
@@ -47,7 +49,7 @@ internal sealed class RequestLog(ModuleHost host, MapWatch watch)
                 _requests.RemoveLast();
             }
 
-            var task = RunAsync(request, plan, stopping);
+            var task = RunAsync(request, plan, audited, stopping);
             _running.Add(task);
             _ = task.ContinueWith(Ended, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
         }
@@ -72,7 +74,7 @@ internal sealed class RequestLog(ModuleHost host, MapWatch watch)
         }
     }
 
-    private async Task RunAsync(UserRequest request, ChangePlan plan, CancellationToken stopping)
+    private async Task RunAsync(UserRequest request, ChangePlan plan, Queue<AuditedCommand> audited, CancellationToken stopping)
     {
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         string? error = null;
@@ -80,7 +82,7 @@ internal sealed class RequestLog(ModuleHost host, MapWatch watch)
         limit.CancelAfter(Limit);
         try
         {
-            error = await CarryOutAsync(request, plan, limit.Token);
+            error = await CarryOutAsync(request, plan, audited, limit.Token);
         }
         catch (OperationCanceledException)
         {
@@ -93,15 +95,18 @@ internal sealed class RequestLog(ModuleHost host, MapWatch watch)
             error = refused.Message;
         }
 
+        await AuditedCommand.RecordUnsentAsync(audited).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         request.Complete(error, host.Time.GetUtcNow());
     }
 
-    private async Task<string?> CarryOutAsync(UserRequest request, ChangePlan plan, CancellationToken cancellationToken)
+    private async Task<string?> CarryOutAsync(
+        UserRequest request, ChangePlan plan, Queue<AuditedCommand> audited, CancellationToken cancellationToken)
     {
         foreach (var command in plan.Commands)
         {
             request.Report($"running: {command["prefix"]}");
-            var reply = await host.SendCommandAsync(CephTarget.Mon, (JsonObject)command.DeepClone(), cancellationToken);
+            var reply = await audited.Dequeue().WatchAsync(
+                async () => await host.SendCommandAsync(CephTarget.Mon, (JsonObject)command.DeepClone(), cancellationToken));
             if (!reply.IsSuccess)
             {
                 return reply.Status.Length > 0 ? reply.Status : $"{command["prefix"]} failed with {reply.Code}";

@@ -26,19 +26,26 @@ internal sealed record RouteScope(ClusterView Cluster, RequestLog Requests, Audi
         }
 
         (await ModuleFeatures.ReadAsync(Cluster, context.RequestAborted)).RequireActMode();
-        foreach (var command in plan.Commands)
+        Queue<AuditedCommand> audited = [];
+        UserRequest request;
+        try
         {
-            // These routes take only the settings of pools and OSDs, of which none is secret.
-            var arguments = command.Select(static member => member.Key).Where(static name => name != "prefix");
-            await Audit.RecordAsync(context, AuditLog.Describe(command, arguments, isShown: static _ => true));
+            foreach (var command in plan.Commands)
+            {
+                // These routes take only the settings of pools and OSDs, of which none is secret.
+                var arguments = command.Select(static member => member.Key).Where(static name => name != "prefix");
+                audited.Enqueue(await Audit.RecordAsync(context, AuditLog.Describe(command, arguments, isShown: static _ => true)));
+                Caller.Of(context).Sign(command);
+            }
+
+            request = Requests.Submit(plan, audited, Stopping);
+        }
+        catch
+        {
+            await AuditedCommand.RecordUnsentAsync(audited);
+            throw;
         }
 
-        foreach (var command in plan.Commands)
-        {
-            Caller.Of(context).Sign(command);
-        }
-
-        var request = Requests.Submit(plan, Stopping);
         context.Response.Headers.Location = $"{Root}/request/{request.Id}";
         await Responses.WriteAsync(
             context, new System.Text.Json.Nodes.JsonObject { ["request_id"] = request.Id }, StatusCodes.Status202Accepted);
