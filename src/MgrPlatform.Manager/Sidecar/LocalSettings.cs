@@ -42,15 +42,22 @@ internal sealed partial class LocalSettings : ICommandSender, IAsyncDisposable
     public void Load(SidecarOptions options)
     {
         _backend.ModulesReported += modules => _modules = modules;
-        List<StoreChange> changes = [];
-        if (!uint.TryParse(_store.Find(Starts), CultureInfo.InvariantCulture, out var starts))
+        var isNew = !uint.TryParse(_store.Find(Starts), CultureInfo.InvariantCulture, out var starts);
+        Term = starts + 1;
+        var count = new StoreChange(Starts, Bytes(Term.ToString(CultureInfo.InvariantCulture)));
+        if (isNew)
         {
-            changes.AddRange(options.InitialModules.Select(static module => new StoreChange(Enabled + module, [])));
-            changes.Add(new($"{Options}mgr/rest/find_port", Bytes("true"))); // A manager or another sidecar may run on this host.
+            // A manager or another sidecar may run on this host.
+            var findsPort = new StoreChange($"{Options}mgr/rest/find_port", Bytes("true"));
+            _store.Write([.. options.InitialModules.Select(static module => new StoreChange(Enabled + module, [])), findsPort, count]);
+        }
+        else
+        {
+            // The sidecar must start on a full disk. No record can have this term before the term itself is stored.
+            _store.WriteWhenPossible(count);
+            _store.EraseOldValues();
         }
 
-        Term = starts + 1;
-        _store.Write([.. changes, new(Starts, Bytes(Term.ToString(CultureInfo.InvariantCulture)))]);
         _backend.Keys.Store.Replace(Snapshot(Keys, StoreKey.Root, Encoding.UTF8.GetString));
         _backend.Keys.Options.Replace(Snapshot(Options, "", Encoding.UTF8.GetString));
         PublishEnabled();

@@ -30,6 +30,7 @@ internal sealed class LocalStore : IDisposable
     private readonly SqliteCommand _commit;
     private readonly SqliteCommand _put;
     private readonly SqliteCommand _remove;
+    private StoreChange[] _postponed = [];
 
     private LocalStore(string path, Action<SqliteConnection> prepare)
     {
@@ -93,13 +94,14 @@ internal sealed class LocalStore : IDisposable
         _begin.ExecuteNonQuery();
         try
         {
-            foreach (var (key, value) in changes)
+            foreach (var (key, value) in _postponed.Concat(changes))
             {
                 (value is null ? _remove.With(key) : _put.With(key, value)).ExecuteNonQuery();
                 hasRemoved |= value is null;
             }
 
             _commit.ExecuteNonQuery();
+            _postponed = [];
         }
         catch
         {
@@ -119,6 +121,32 @@ internal sealed class LocalStore : IDisposable
 
         return true;
     });
+
+    /// <summary>Makes a change now or, if the disk is full, as a part of the next commit that succeeds.</summary>
+    public void WriteWhenPossible(StoreChange change)
+    {
+        try
+        {
+            Write(change);
+        }
+        catch (CommandException error) when (error.Errno == Errno.NoSpace)
+        {
+            _postponed = [.. _postponed, change];
+        }
+    }
+
+    /// <summary>Until the write-ahead log is copied and emptied, both files have earlier values, which may be secrets.</summary>
+    public void EraseOldValues()
+    {
+        try
+        {
+            _connection.Execute("PRAGMA wal_checkpoint(TRUNCATE)");
+        }
+        catch (SqliteException)
+        {
+            // The log still has every change. The call after the next write tries again.
+        }
+    }
 
     public void Dispose()
     {

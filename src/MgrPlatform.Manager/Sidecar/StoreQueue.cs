@@ -12,10 +12,14 @@ internal sealed class StoreQueue : IAsyncDisposable
     // Further callers wait for a place. It also limits a commit, so that a steady stream of writes cannot postpone one forever.
     private const int Capacity = 1024;
 
+    // Erasing syncs the disk twice, which is too slow for each commit.
+    private static readonly TimeSpan EraseDelay = TimeSpan.FromSeconds(1);
+
     private readonly Channel<Operation> _waiting = Channel.CreateBounded<Operation>(Capacity);
     private readonly LocalStore _store;
     private readonly Action<IReadOnlyList<StoreChange>> _onCommitted;
     private readonly Task _running;
+    private bool _isEraseDue;
 
     /// <param name="store">The queue disposes it.</param>
     /// <param name="onCommitted">Gets the changes of each commit when they are on disk, before their writers continue.</param>
@@ -77,6 +81,7 @@ internal sealed class StoreQueue : IAsyncDisposable
                 {
                     _store.Write(TakeWrites(batch));
                     _onCommitted(batch.ConvertAll(static write => write.Change));
+                    _ = _isEraseDue ? Task.CompletedTask : EraseLaterAsync();
                 }
 
                 batch.ForEach(static operation => operation.Done.SetResult());
@@ -85,6 +90,20 @@ internal sealed class StoreQueue : IAsyncDisposable
             {
                 batch.ForEach(operation => operation.Done.SetException(error));
             }
+        }
+    }
+
+    /// <summary>If the queue is closed first, closing the store has the same effect.</summary>
+    private async Task EraseLaterAsync()
+    {
+        _isEraseDue = true;
+        await Task.Delay(EraseDelay);
+        await EnqueueAsync(new Operation(default, Erase), CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        void Erase()
+        {
+            _isEraseDue = false;
+            _store.EraseOldValues();
         }
     }
 

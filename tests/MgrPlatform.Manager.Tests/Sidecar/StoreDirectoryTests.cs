@@ -1,7 +1,14 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Manager.Backend;
+using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Sidecar;
+using MgrPlatform.Manager.State;
+using MgrPlatform.Manager.Tests.Backend;
+using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.TestKit;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Manager.Tests.Sidecar;
 
@@ -138,6 +145,42 @@ public sealed class StoreDirectoryTests : IDisposable
         Assert.Equal(["large"], store.KeysBelow(""));
     }
 
+    [Fact]
+    [Trait("tier", "slow")]
+    public async Task A_sidecar_starts_on_a_full_disk_and_stores_its_term_with_the_next_write()
+    {
+        using var disk = new SmallDisk(_folder);
+        await Load().DisposeAsync();
+        disk.Fill();
+
+        await using (var settings = Load())
+        {
+            Assert.Equal(2u, settings.Term);
+            Assert.Equal(-Errno.NoSpace, (await SetAsync(settings, "1")).Code);
+            disk.Free(256 * 1024);
+            Assert.Equal(0, (await SetAsync(settings, "2")).Code);
+        }
+
+        await using var next = Load();
+        Assert.Equal(3u, next.Term);
+    }
+
+    [Fact]
+    public async Task A_value_that_was_overwritten_soon_leaves_the_files_of_a_running_sidecar()
+    {
+        await using var settings = Load();
+        await SetAsync(settings, "hunter2");
+        Assert.True(HasSecret());
+
+        await SetAsync(settings, "something else");
+
+        await Eventually.SeeAsync(
+            () => Task.FromResult(HasSecret()), static has => !has, "the old value is gone", TestContext.Current.CancellationToken);
+
+        // Closing a descriptor of the database in this process would release SQLite's lock, which does no harm here.
+        bool HasSecret() => Directory.GetFiles(_folder).Any(static file => File.ReadAllBytes(file).AsSpan().IndexOf("hunter2"u8) >= 0);
+    }
+
     [Theory]
     [InlineData(-1, "store.db is missing")]
     [InlineData(0, "store.db is damaged (it has no table of keys)")]
@@ -266,6 +309,20 @@ public sealed class StoreDirectoryTests : IDisposable
         var error = Assert.ThrowsAny<Exception>(Open);
         Assert.True(error is IOException or CommandException, $"{error}");
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
+    }
+
+    private static Task<CommandResult> SetAsync(LocalSettings settings, string value) => settings.SendAsync(
+        new CommandTarget("mon", ""), new JsonObject { ["prefix"] = "config-key set", ["key"] = "mgr/m/a", ["val"] = value }, default,
+        TestContext.Current.CancellationToken);
+
+    private LocalSettings Load()
+    {
+        var backend = new ManagerBackend(
+            new ClusterIdentity("y", Fsid, "", "pacific"), new ClusterState(new RunningOptions()),
+            new DaemonStateIndex(new ServiceRegistry()), new ScriptedSender(), TimeProvider.System);
+        var settings = new LocalSettings(Open(), backend, NullLogger.Instance);
+        settings.Load(new SidecarOptions(null!, _folder));
+        return settings;
     }
 
     /// <summary>A tmpfs of 1 MiB that is mounted on a directory.</summary>
