@@ -142,10 +142,10 @@ class _Common:
     def get(self, data_name: str, mutable: bool = False) -> Any:
         """Return a document such as "osd_map", or None if it does not exist. The capability "documents" must list it.
 
-        All readers share the object, so do not change it. With `mutable` you get your own copy.
+        It is read-only: a change raises TypeError. With `mutable` you get your own copy, which you can change.
 
         Type checkers see a TypedDict for six documents. `mgrp` exports these types: `OsdMap`, `Df`, `Health`, `PgSummary`, `FsMap` and
-        `OsdStats`. At run time the documents are plain dictionaries.
+        `OsdStats`. At run time the documents are dictionaries.
         """
         return current().get(data_name, mutable)
 

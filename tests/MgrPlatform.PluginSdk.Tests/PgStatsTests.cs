@@ -40,6 +40,23 @@ public sealed class PgStatsTests
     }
 
     [Fact]
+    public async Task A_change_of_a_result_fails_or_affects_no_later_read()
+    {
+        await using var test = await FakeModuleHost.StartAsync<Reader>(static setup => setup.Documents["pg_stats"] = Pgs);
+        var host = test.Module.Host;
+
+        var (settable, array) = (await host.GetPgStatsAsync<SettablePg>(Token), await host.GetPgStatsAsync<ArrayPg>(Token));
+        var mapped = await host.GetPgStatsAsync<MappedPg>(Token);
+        (settable[0].State, array[0].Acting![0]) = ("changed", 9);
+
+        Assert.Equal("active+clean", (await host.GetPgStatsAsync<SettablePg>(Token))[0].State);
+        Assert.Equal(1, (await host.GetPgStatsAsync<ArrayPg>(Token))[0].Acting![0]);
+        Assert.Throws<NotSupportedException>(() => ((IList<int>)mapped[0].Acting!)[0] = 9);
+        Assert.Same(mapped, await host.GetPgStatsAsync<MappedPg>(Token));
+        GC.KeepAlive((settable, array));
+    }
+
+    [Fact]
     public async Task A_wrong_type_and_missing_statistics_are_errors()
     {
         await using var test = await FakeModuleHost.StartAsync<Reader>();
@@ -62,6 +79,13 @@ public sealed class PgStatsTests
     }
 
     public sealed record Pg(string Pgid, long? NumBytes, DateTimeOffset? LastScrubStamp, DateTimeOffset? LastClean, string? ScrubSchedule);
+
+    public sealed class SettablePg
+    {
+        public string State { get; set; } = "";
+    }
+
+    private sealed record ArrayPg(int[]? Acting);
 
     public sealed record StrictPg(string State, long NumBytes);
 }

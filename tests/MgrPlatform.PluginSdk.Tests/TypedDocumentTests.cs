@@ -22,6 +22,7 @@ public sealed class TypedDocumentTests
         Assert.Equal(map.Pools.Select(pool => pool.PoolName).Order(), df.Pools.Select(pool => pool.Name).Order());
         Assert.Equal((string?)snapshot.Document("osd_map")["fsid"], map.Fsid);
         Assert.StartsWith("HEALTH_", (await host.GetAsync<HealthDocument>(ct)).ReadReport().Status, StringComparison.Ordinal);
+        Assert.Throws<NotSupportedException>(((IList<Pool>)map.Pools).Clear);
         Assert.Same(map, await host.GetAsync<OsdMapDocument>(ct));
 
         test.SetDocument("osd_map", """{"epoch": 999999}""");

@@ -1,5 +1,6 @@
 'use strict';
 
+const { freezeDeeply } = require('./freeze.js');
 const { collectGarbage } = require('./garbage.js');
 const { readJson } = require('./json-files.js');
 
@@ -9,7 +10,7 @@ const LARGE_BYTES = 16 * 1024 * 1024;
 const IDLE_MS = 30_000;
 
 /**
- * Cluster state by name: parsed once per version, however many ask.
+ * Cluster state by name: parsed once per version, however many ask. It is frozen, because all readers and later versions share it.
  * No local variable refers to a held document during a wait, because that would keep it in memory while its successor is parsed.
  */
 class Documents {
@@ -56,7 +57,8 @@ class Documents {
       const isBase = held !== undefined && held.version === have;
       return isBase ? this.#keep(key, { version, value: withChanges(held.value, answer.changes), size: held.size }) : undefined;
     }
-    return answer.unchanged || answer.path !== undefined ? undefined : this.#keep(key, { version, value: answer.value ?? null, size: 0 });
+    const isInline = !answer.unchanged && answer.path === undefined;
+    return isInline ? this.#keep(key, { version, value: freezeDeeply(answer.value ?? null), size: 0 }) : undefined;
   }
 
   #inTurn(key, load) {
@@ -83,7 +85,7 @@ class Documents {
         collectGarbage();
       }
       try {
-        return this.#keep(key, { version: answer.version, value: await readJson(answer.path), size: answer.size });
+        return this.#keep(key, { version: answer.version, value: freezeDeeply(await readJson(answer.path)), size: answer.size });
       } catch (error) {
         if (error.code !== 'ENOENT' || attempt === ATTEMPTS) {
           throw error;
@@ -122,15 +124,15 @@ class Documents {
 
 /** The next version of a document. What did not change is the same object in both, and the older one stays as it is. */
 function withChanges(value, { set = {}, items = {} }) {
-  const next = { ...value, ...set };
+  const next = { ...value, ...freezeDeeply(set) };
   for (const [name, elements] of Object.entries(items)) {
-    const list = value[name].slice();
+    const list = [...value[name]];
     for (const [index, element] of elements) {
-      list[index] = element;
+      list[index] = freezeDeeply(element);
     }
-    next[name] = list;
+    next[name] = Object.freeze(list);
   }
-  return next;
+  return Object.freeze(next);
 }
 
 module.exports = { Documents };

@@ -84,6 +84,26 @@ test('concurrent readers of a large document share one object, and its old versi
   assert.equal(globalThis.gc, undefined);
 });
 
+test('a document is frozen at every depth, from a message, from a file and after changes, and a clone is not', async () => {
+  const text = '{"flags": ["a"], "osds": [{"state": ["up"]}, {"state": ["up"]}]}';
+  const replies = [
+    { version: 1, value: JSON.parse(text) },
+    { version: 2, path: write(text), size: text.length },
+    { version: 3, changes: { set: { flags: ['b'] }, items: { osds: [[0, { state: [] }]] } } },
+  ];
+  const documents = new Documents(async () => replies.shift(), true);
+  while (replies.length > 0) {
+    const { value } = await documents.read('get', 'osd_map', { name: 'osd_map' });
+    for (const change of [
+      (map) => { map.epoch = 1; }, (map) => map.osds.reverse(), (map) => map.flags.pop(), (map) => map.osds[0].state.push('in'),
+      (map) => { delete map.osds[1].state; },
+    ]) {
+      assert.throws(() => change(value), TypeError);
+      change(structuredClone(value));
+    }
+  }
+});
+
 test('a large document is released 30 s after its last read', async (context) => {
   context.mock.timers.enable({ apis: ['setTimeout'] });
   const host = largeDocument();

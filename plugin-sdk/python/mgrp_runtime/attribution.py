@@ -49,16 +49,27 @@ def enabled(is_own_file: Callable[[str], bool], prepare: Callable[[int], None]) 
 
 def call(function: Callable[..., Any], *args: Any, objects: int = 0) -> Any:
     """Calls a native function. During a memory profile, what it allocates counts for the module's line on this thread's stack."""
-    is_own_file = _is_own_file
-    if is_own_file is None:
+    if _is_own_file is None:
         return function(*args)
     _prepare(objects)
+    caller = _find_caller()
+    return function(*args) if caller is None else caller(function, args)
+
+
+def bind(function: Callable[[Any], Any]) -> Callable[[Any], Any]:
+    """`call` for a function that is called many times in a row. Outside a memory profile, it is that function itself."""
+    caller = _find_caller()
+    return function if caller is None else lambda argument: caller(function, (argument,))
+
+
+def _find_caller() -> Any:
+    is_own_file = _is_own_file
+    if is_own_file is None:
+        return None
     frame: types.FrameType | None = sys._getframe(1)
     while frame is not None and not is_own_file(frame.f_code.co_filename):
         frame = frame.f_back
-    if frame is None:
-        return function(*args)
-    return _caller_at(frame.f_code.co_filename, frame.f_lineno or frame.f_code.co_firstlineno)(function, args)
+    return frame and _caller_at(frame.f_code.co_filename, frame.f_lineno or frame.f_code.co_firstlineno)
 
 
 def adopt(value: Any) -> Any:

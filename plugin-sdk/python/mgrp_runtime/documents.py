@@ -7,6 +7,7 @@ import threading
 
 from . import attribution, idle_memory
 from .json_files import collector_paused, read_json
+from .read_only import ReadOnlyDict, ReadOnlyList, freeze, guard_heaps, thaw
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -21,16 +22,16 @@ _HUGE = 32 * 1024 * 1024
 def with_changes(value: "Dict[str, Any]", changes: "Dict[str, Any]") -> "Dict[str, Any]":
     """The next version of a document. What did not change is the same object in both, and the older one stays as it is."""
     value = attribution.call(dict, value)
-    value.update(changes.get("set") or {})
+    value.update(freeze(changes.get("set") or {}))
     for name, elements in (changes.get("items") or {}).items():
         items = attribution.call(list, value[name])
-        for index, element in elements:
+        for index, element in freeze(elements):
             if index == len(items):
                 items.append(element)
             else:
                 items[index] = element
-        value[name] = items
-    return value
+        value[name] = attribution.call(ReadOnlyList, items)
+    return attribution.call(ReadOnlyDict, value)
 
 
 class _Copy:
@@ -51,7 +52,7 @@ class _Copy:
         if not private:
             return self.value
         if self.packed is None:
-            self.packed = marshal.dumps(self.value)
+            self.packed = marshal.dumps(thaw(self.value))
         with collector_paused(len(self.packed)):
             return attribution.unpack(self.packed)
 
@@ -59,7 +60,7 @@ class _Copy:
 class Documents:
     """Answers `get` from the copy in hand whenever the host says that it is still current.
 
-    Shared: everybody gets the same object, to be treated as read-only. Private: each caller gets its own.
+    Shared: everybody gets the same read-only object. Private: each caller gets its own.
     No local variable refers to a cached copy during a wait, because that would keep it in memory while its successor is parsed.
     """
 
@@ -69,6 +70,8 @@ class Documents:
     def __init__(self, request: "Callable[[str, Any], Any]", shared: bool, kept: "Optional[Dict[Any, Any]]" = None):
         self._request = request
         self._shared = shared
+        if shared:
+            guard_heaps()
         self._kept: "Dict[Any, _Copy]" = {} if kept is None else kept
 
     def get(self, method: str, params: "Dict[str, Any]", key: "Any", mutable: bool) -> "Any":
@@ -137,11 +140,13 @@ class Documents:
     def _adopt(self, key: "Any", answer: "Dict[str, Any]", value: "Any", private: bool, is_reused: bool) -> "Any":
         version, size = answer.get("version") or 0, answer.get("size", 0)
         if not version or (private and size > _HUGE):
-            return value
+            return value if private else freeze(value)
         if not self._shared:
             self._keep(key, _Copy(version, size, packed=marshal.dumps(value) if is_reused else None))
             return value
-        fresh = _Copy(version, size, value)
+        packed = marshal.dumps(value) if private else None
+        with collector_paused(size):
+            fresh = _Copy(version, size, freeze(value), packed)
         self._keep(key, fresh)
         return fresh.hand_out(private)
 

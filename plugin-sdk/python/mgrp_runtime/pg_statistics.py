@@ -14,7 +14,7 @@ def pg_stats(*fields: PgField) -> Sequence[PgStats]:
     """Returns the named fields of every PG, such as `pg_stats("pgid", "state")`. Needs `pg_stats` in the `documents` capability.
 
     It costs a small part of `get("pg_stats")`. A value that no OSD has reported is None, and an unknown field raises an error.
-    All readers share the result, so do not change it.
+    The result is read-only.
     """
     for field in fields:
         if not isinstance(field, str):

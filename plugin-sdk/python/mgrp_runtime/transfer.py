@@ -20,9 +20,9 @@ def survives_json(value: "Any") -> bool:
         return True
     if kind is float:
         return math.isfinite(value)
-    if kind is list:
+    if kind == list:  # Unlike `is`, this also holds for the parts of a document.
         return all(survives_json(v) for v in value)
-    if kind is dict:
+    if kind == dict:
         return all(type(k) is str and survives_json(v) for k, v in value.items())
     return False
 

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using MgrPlatform.PluginSdk.Hosting.Json;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
@@ -18,7 +20,7 @@ internal sealed class PgStatsReader(IHostChannel channel)
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
         DefaultBufferSize = 64 * 1024,
-        Converters = { new SharedTextConverter(), new TimeConverter() },
+        Converters = { new SharedTextConverter(), new TimeConverter(), new ReadOnlyCollections() },
     };
 
     // The references are weak, so that the records are released once the module no longer uses them.
@@ -43,8 +45,32 @@ internal sealed class PgStatsReader(IHostChannel channel)
         var document = await ParseAsync<TPg>(reply, cancellationToken).ConfigureAwait(false)
             ?? throw new ModuleCallException(-ErrorCode.NotFound, "the manager has no PG statistics");
         var pgs = document.PgStats.AsReadOnly();
-        _latest[typeof(TPg)] = (Replies.Integer(reply, "version"), new WeakReference<object>(pgs));
+        if (IsImmutable(typeof(TPg), []))
+        {
+            _latest[typeof(TPg)] = (Replies.Integer(reply, "version"), new WeakReference<object>(pgs));
+        }
+
         return pgs;
+    }
+
+    /// <summary>Other objects are parsed for each reader, because a change by one reader would affect the later ones.</summary>
+    private static bool IsImmutable(Type type, HashSet<Type> seen)
+    {
+        if (type.IsPrimitive || type.IsEnum || type == typeof(string) || !seen.Add(type))
+        {
+            return true;
+        }
+
+        if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReadOnlyList<>))
+        {
+            return IsImmutable(type.GetGenericArguments()[0], seen);
+        }
+
+        // A struct is copied, so only the objects that it refers to matter.
+        const BindingFlags Own = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+        return !type.IsArray && !type.IsInterface
+            && (type.BaseType is null || IsImmutable(type.BaseType, seen))
+            && type.GetFields(Own).All(field => (type.IsValueType || field.IsInitOnly) && IsImmutable(field.FieldType, seen));
     }
 
     private async ValueTask<Selection<TPg>?> ParseAsync<TPg>(JsonElement reply, CancellationToken cancellationToken)
