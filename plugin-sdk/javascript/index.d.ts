@@ -216,7 +216,8 @@ export interface Store {
   /**
    * Calls `action` once as a transaction, and returns its result when its writes are durable. A module's transactions run one at a time,
    * and cannot be nested. The store that `action` gets reads its own writes, and is valid until `action` ends. Those writes are stored
-   * together or not at all, and none is stored if `action` throws. A write to `mgr.store` is not one of them. Needs mgrp 0.11.0.
+   * together or not at all, and none is stored if `action` throws, or returns while work that has the store is pending. A write to
+   * `mgr.store` is not one of them. Needs mgrp 0.11.0.
    */
   transaction<T>(action: (store: Omit<Store, 'transaction'>) => T | Promise<T>): Promise<T>;
 }
@@ -323,19 +324,19 @@ export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   /** Returns the typed value of a Ceph option on this manager. */
   cephOption(name: string): Promise<any>;
 
-  /** Returns a typed document. All readers share the object, so do not change it. */
+  /** Returns a typed document. It is frozen; `structuredClone` gives a copy that you can change. */
   get<K extends keyof Documents>(name: K): Promise<DocumentOf<K>>;
-  /** Returns any document, or null if it does not exist. All readers share the object, so do not change it. */
+  /** Returns any document, or null if it does not exist. It is frozen. */
   get<T = any>(name: DocumentName | (string & {})): Promise<T>;
   /** Like `get`, but also returns the document's version. */
   getVersioned<K extends keyof Documents>(name: K): Promise<{ version: number; value: DocumentOf<K> }>;
   getVersioned<T = any>(name: DocumentName | (string & {})): Promise<{ version: number; value: T }>;
   /**
    * Returns the named fields of every PG, such as `pgStats('pgid', 'state')`. It needs the document `pg_stats`, and costs a small part of
-   * it. All readers share the result, so do not change it.
+   * it. The result is frozen.
    */
   pgStats<F extends keyof PgStats>(...fields: F[]): Promise<readonly Pick<PgStats, F>[]>;
-  /** Returns the newest counters by daemon name, such as `osd.0`. All readers share the object, so do not change it. */
+  /** Returns the newest counters by daemon name, such as `osd.0`. The result is frozen. */
   counters(filter?: { services?: string[]; prioLimit?: number }): Promise<Record<string, DaemonCounters>>;
   /** Samples `[time, value]`, or `[time, sum, count]` of an average, oldest first. */
   counter(type: string, id: string, path: string): Promise<number[][]>;

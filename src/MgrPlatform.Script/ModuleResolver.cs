@@ -54,9 +54,10 @@ public static class ModuleResolver
         return file is null ? null : Path.GetFullPath(file);
     }
 
-    /// <summary>These files of the SDK need V8, so a built-in file of the same name replaces them.</summary>
+    /// <summary>These files of the SDK need V8 or its speed, so a built-in file of the same name replaces them.</summary>
     private static bool IsReplacedSdkFile(string name, string from, string sdk) =>
-        name is "./watchdog.js" or "./garbage.js" && Path.GetDirectoryName(from) == Path.Combine(sdk, "lib");
+        name is "./watchdog.js" or "./garbage.js" or "./flow.js" or "./freeze.js"
+            && Path.GetDirectoryName(from) == Path.Combine(sdk, "lib");
 
     internal static bool IsEsModule(string file) => Path.GetExtension(file) switch
     {

@@ -39,6 +39,8 @@ public sealed class ScriptRun
 
     internal EventLoop Loop { get; } = new();
 
+    internal AsyncFlow Flow { get; } = new();
+
     internal Engine Engine { get; private set; } = null!;
 
     internal CancellationToken Stopping => _stopping.Token;
@@ -116,6 +118,7 @@ public sealed class ScriptRun
     {
         options.EnableModules(modules).CancellationToken(Stopping).UseHostFactory(static _ => new ImportMeta());
         options.Constraint(_sampler);
+        options.Host.JobCallbacks = Flow;
         options.AgentCanSuspend = false; // Atomics.wait could not be interrupted.
         options.Constraints.StackOverflowGuard = true;
         options.Constraints.RegexTimeout = TimeSpan.FromSeconds(2);

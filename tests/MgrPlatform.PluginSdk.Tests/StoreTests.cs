@@ -124,6 +124,25 @@ public sealed class StoreTests : IHostChannel
     }
 
     [Fact]
+    public async Task A_function_that_returns_before_its_writes_stores_nothing()
+    {
+        var gate = new TaskCompletionSource();
+        async Task BookAsync(ModuleStore store)
+        {
+            await store.SetAsync("debit", "5", Token);
+            await gate.Task;
+            await store.SetAsync("credit", "5", Token);
+        }
+
+        var transaction = _store.TransactAsync(store => Task.FromResult(new[] { BookAsync(store) }), Token);
+        await RespondAsync("begin_transaction");
+
+        Assert.Equal("""{"transaction":1}""", await RespondAsync("end_transaction"));
+        Assert.Contains("still pending", (await Assert.ThrowsAsync<InvalidOperationException>(() => transaction)).Message);
+        gate.SetResult();
+    }
+
+    [Fact]
     public async Task A_caller_that_is_cancelled_during_the_function_stores_nothing()
     {
         using var caller = new CancellationTokenSource();

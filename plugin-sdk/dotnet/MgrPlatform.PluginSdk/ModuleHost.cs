@@ -90,7 +90,7 @@ public sealed class ModuleHost
     /// <c>Pgid</c> and <c>State</c> must be nullable, because a value that no OSD has reported is null.
     /// </typeparam>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The PGs, ordered by pool and number. Readers of one version may share the objects, so do not change them.</returns>
+    /// <returns>The PGs, ordered by pool and number. Readers of one version share the objects only if they are immutable.</returns>
     /// <exception cref="ModuleCallException">The manifest does not allow the document (-13), or a field is unknown (-22).</exception>
     /// <exception cref="InvalidOperationException">A property is not nullable.</exception>
     public ValueTask<IReadOnlyList<TPg>> GetPgStatsAsync<TPg>(CancellationToken cancellationToken) =>
@@ -265,9 +265,10 @@ public sealed class ModuleHost
     public async ValueTask<RouteCallResult> CallRouteAsync(RouteCall call, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(call);
+        var parameters = CallTrigger.AddTransactionsTo(RouteJson.Of(call));
         return _channel is IInPlaceChannel channel
-            ? await channel.CallAsync("call_route", RouteJson.Of(call), RouteJson.Result, cancellationToken).ConfigureAwait(false)
-            : RouteJson.Result(await _channel.CallAsync("call_route", RouteJson.Of(call), cancellationToken).ConfigureAwait(false));
+            ? await channel.CallAsync("call_route", parameters, RouteJson.Result, cancellationToken).ConfigureAwait(false)
+            : RouteJson.Result(await _channel.CallAsync("call_route", parameters, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>

@@ -86,7 +86,8 @@ public sealed class ModuleStore
     /// <summary>Calls a function once as a transaction. A module's transactions run one at a time, and cannot be nested.</summary>
     /// <typeparam name="T">The type of the function's result.</typeparam>
     /// <param name="work">Gets a store that reads its own writes, and that is valid until the function ends. Those writes are stored
-    /// together or not at all, and none is stored if the function throws. A write to <c>Host.Store</c> is not one of them.</param>
+    /// together or not at all, and none is stored if the function throws, or returns while a task that has the store is pending. A
+    /// write to <c>Host.Store</c> is not one of them.</param>
     /// <param name="cancellationToken">Aborts the transaction. Once the commit has begun, it only ends the wait.</param>
     /// <returns>The function's result, when its writes are durable.</returns>
     public Task<T> TransactAsync<T>(Func<ModuleStore, Task<T>> work, CancellationToken cancellationToken)

@@ -5,6 +5,7 @@ const { answerOf, answerOfThrown, argumentsOf, declareCommands, fault, refusal, 
 const { KNOWN } = require('./define.js');
 const { Documents } = require('./documents.js');
 const { CommandError, RpcError, moduleFault, sentence, summary, traceback } = require('./errors.js');
+const { currentFlow, noteCall, runInFlow } = require('./flow.js');
 const { callJob, declareJobs } = require('./jobs.js');
 const { loadDefinition, placeOf, sourceAt } = require('./load.js');
 const { ModuleLog } = require('./log.js');
@@ -18,6 +19,15 @@ const { Store } = require('./store.js');
 
 const SERVE_GRACE_MS = 1000;
 const LOGGED_CALLS = new Set(['send_command', 'remote', 'set_module_option', 'start_job']);
+const CAUSES = new Set(['command', 'route', 'remote', 'schedule']);
+const WAITING_CALLS = new Set(['send_command', 'remote', 'call_route', 'begin_transaction']);
+
+/** Adds the transactions that wait for a call, so that the host can find a deadlock. */
+function withTransactions(method, params) {
+  const flow = WAITING_CALLS.has(method) ? currentFlow() : undefined;
+  const within = flow?.transaction?.isRunning ? [...flow.within ?? [], flow.transaction.id] : flow?.within;
+  return within === undefined ? params : { ...params, within };
+}
 
 /**
  * One module and its life: answers the host's requests, and nothing else. It knows no socket and no process.
@@ -58,7 +68,15 @@ class Runner {
   }
 
   /** Answers a request of the host. A promise of undefined means: the answer is not wanted any more. */
-  async request(method, params, id) {
+  request(method, params, id) {
+    if (!CAUSES.has(method)) {
+      return this.#handle(method, params, id);
+    }
+    const cause = method === 'schedule' ? { trigger: method, schedule: params.name } : { trigger: method };
+    return runInFlow({ cause, within: params.within }, () => this.#handle(method, params, id));
+  }
+
+  async #handle(method, params, id) {
     switch (method) {
       case 'initialize': return this.#initialize(params);
       case 'migrate_store': return this.#migrateStore(params);
@@ -111,7 +129,10 @@ class Runner {
     this.#host.messageDir = params.message_dir;
     this.#log.setLevel(params.options?.log_level);
     const log = this.#log.logger(params.module);
-    const call = (method, args, options) => this.#host.call(method, args, options);
+    const call = (method, args, options) => {
+      const response = this.#host.call(method, withTransactions(method, args), options);
+      return method === 'begin_transaction' ? response : noteCall(response); // It cannot end before the open transaction does.
+    };
     this.#options = new Options(params.options, params.mgr_id, (sentence) => log.warning('%s', sentence), params.normalized);
     this.#store = new Store(params.store, call);
     const documents = new Documents(call, params.documents !== 'private');

@@ -1,12 +1,16 @@
 'use strict';
 
-const { HostError } = require('./errors.js');
+const { currentFlow, runInFlow, watchFlow } = require('./flow.js');
 
 const NESTED = 'transactions cannot be nested; pass the store of the outer transaction to the code that needs it';
+const PENDING = "nothing was stored, because the transaction's function returned while work that may use its store was still pending; "
+  + 'await that work in the function, as in await Promise.all(items.map(...))';
+const WAITS_MS = [10, 20, 40, 80, 160, 320];
 
 /**
  * @typedef {{get(key: string): string | undefined, keys(prefix: string): string[]}} Stored
- * @typedef {{writes: Map<string, string | null>, isRunning: boolean}} Run One call of a transaction's function.
+ * @typedef {{id: number, writes: Map<string, string | null>, isRunning: boolean, isUsedLate: boolean}} Run One call of a function.
+ * @typedef {ReturnType<typeof watchFlow>} Watch
  */
 
 /** The store of a transaction's function: its own writes on top of the module's store. */
@@ -22,6 +26,7 @@ class TransactionStore {
 
   get #writes() {
     if (!this.#run.isRunning) {
+      this.#run.isUsedLate = true;
       throw new Error('this transaction has ended; use its store only inside its function, and await all work there');
     }
     return this.#run.writes;
@@ -88,46 +93,10 @@ class TransactionStore {
   }
 }
 
-/** Replaces AsyncLocalStorage on Jint, which has none. It follows a function only until its first `await`. */
-class SyncLocalStorage {
-  /** @type {Run | undefined} */
-  #value;
-
-  getStore() {
-    return this.#value;
-  }
-
-  /** @template T @param {Run} value @param {() => T} action */
-  run(value, action) {
-    this.#value = value;
-    try {
-      return action();
-    } finally {
-      this.#value = undefined;
-    }
-  }
-}
-
-/** @returns {Pick<SyncLocalStorage, 'getStore' | 'run'>} */
-function createContext() {
-  try {
-    return new (require('node:async_hooks').AsyncLocalStorage)();
-  } catch {
-    return new SyncLocalStorage();
-  }
-}
-
-/**
- * Runs one module's functions as transactions. The host does the locking, the limits, the timeout and the commit.
- * It is created at the first transaction, because AsyncLocalStorage slows down every promise of the process.
- */
+/** Runs one module's functions as transactions. The host does the locking, the limits, the timeout and the commit. */
 class Transactions {
   #stored;
   #call;
-  #context = createContext();
-
-  /** @type {Run | undefined} The function whose transaction the host has begun last. */
-  #latest;
 
   /** @param {Stored} stored @param {(method: string, params: object) => Promise<any>} call */
   constructor(stored, call) {
@@ -140,35 +109,60 @@ class Transactions {
     if (typeof action !== 'function') {
       throw new TypeError('store.transaction needs a function, as in store.transaction(async (store) => { ... })');
     }
-    if (this.#context.getStore()?.isRunning) {
+    if (currentFlow()?.transaction?.isRunning) {
       throw new Error(NESTED);
     }
-    const possibleOuter = this.#context instanceof SyncLocalStorage ? this.#latest : undefined;
-    const { transaction } = await this.#call('begin_transaction', {});
-    const run = { writes: new Map(), isRunning: false };
-    this.#latest = run;
+    const { transaction } = await this.#call('begin_transaction', { ...currentFlow()?.cause });
+    const run = { id: transaction, writes: new Map(), isRunning: true, isUsedLate: false };
+    /** @type {Watch | undefined} */
+    let watch;
     try {
-      // The host has aborted that transaction. If this one is a part of it, it must not be stored alone.
-      if (possibleOuter?.isRunning) {
-        throw new HostError('ETIMEDOUT', `nothing was stored, because the function of an earlier transaction has timed out; ${NESTED}`);
-      }
-      const result = await this.#collect(run, action);
+      const started = this.#start(run, action);
+      ({ watch } = started);
+      const result = await started.result;
+      await ensureComplete(run, watch);
+      watch.stop();
       await this.#call('end_transaction', { transaction, writes: Object.fromEntries(run.writes) });
       return result;
     } catch (error) {
+      watch?.stop();
       this.#call('end_transaction', { transaction }).catch(() => { /* The host aborts it at its timeout. */ });
       throw error;
     }
   }
 
-  /** @template T @param {Run} run @param {(store: TransactionStore) => T} action */
-  async #collect(run, action) {
-    run.isRunning = true;
-    try {
-      return await this.#context.run(run, () => action(new TransactionStore(this.#stored, run)));
-    } finally {
-      run.isRunning = false;
-    }
+  /**
+   * No variable may keep the store after the function has returned, or `ensureComplete` would take that for pending work.
+   * @template T @param {Run} run @param {(store: TransactionStore) => T} action
+   */
+  #start(run, action) {
+    const flow = { ...currentFlow(), transaction: run };
+    const stores = [new TransactionStore(this.#stored, run)];
+    const watch = watchFlow(flow, stores[0]);
+    const call = async () => {
+      try {
+        return await runInFlow(flow, () => action(/** @type {TransactionStore} */ (stores.pop())));
+      } finally {
+        run.isRunning = false;
+      }
+    };
+    return { watch, result: call() };
+  }
+}
+
+/**
+ * Throws if work that the function has not awaited uses the store, or still can after a short wait. Other work may go on.
+ * @param {Run} run @param {Watch} watch
+ */
+async function ensureComplete(run, watch) {
+  await new Promise(setImmediate);
+  let mayWrite = watch.isPending();
+  for (let step = 0; step < WAITS_MS.length && mayWrite && !run.isUsedLate; step++) {
+    await new Promise((resolve) => { setTimeout(resolve, WAITS_MS[step]); });
+    mayWrite = watch.isPending() && watch.isReachable();
+  }
+  if (mayWrite || run.isUsedLate) {
+    throw new Error(PENDING);
   }
 }
 

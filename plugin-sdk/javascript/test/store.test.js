@@ -101,14 +101,29 @@ test('Work that outlives the function can run its own transaction', async () => 
   assert.equal(await later, 5);
 });
 
-test('Without AsyncLocalStorage, a nested transaction is not stored after the outer one has timed out', async (t) => {
-  const hooks = require('node:async_hooks');
-  t.mock.getter(hooks, 'AsyncLocalStorage', () => undefined);
+test('A function that returns before its writes stores nothing', async () => {
+  const { promise: never } = globalThis.pendingForever = Promise.withResolvers();
+  let timer;
+  const late = (own) => () => assert.throws(() => own.set('credit', '5'), /has ended/);
+  for (const leave of [
+    (own) => Promise.resolve().then().then().then().then().then(late(own)),
+    (own) => new Promise(setImmediate).then(() => new Promise(setImmediate)).then(late(own)),
+    (own) => never.then(late(own)),
+    (own) => { timer = setTimeout(late(own), 3_600_000); },
+  ]) {
+    const { store, ends } = open();
+    await assert.rejects(store.transaction((own) => { own.set('debit', '5'); leave(own); }), /still pending/);
+    assert.deepEqual(ends, [{ transaction: 1 }]);
+  }
+  clearTimeout(timer);
+});
+
+test('Writes that are not awaited are stored, and so are those of a function that leaves other work behind', async () => {
   const { store, ends } = open();
-  await assert.rejects(store.transaction(async () => {
-    await new Promise(setImmediate);
-    await store.transaction((inner) => inner.set('a', 'nested'));
-  }), { errno: -110 });
-  assert.deepEqual(ends, [{ transaction: 1 }, { transaction: 1 }]);
-  assert.equal(await store.transaction(() => 'next'), 'next');
+  const timers = [];
+  const timeout = () => new Promise((resolve) => { timers.push(setTimeout(resolve, 3_600_000)); });
+  await store.transaction((own) => { own.set('a', '2'); own.set('b', '2'); });
+  await store.transaction((own) => Promise.race([own.set('a', '3'), timeout()]));
+  timers.forEach(clearTimeout);
+  assert.deepEqual(ends.map((end) => end.writes), [{ a: '2', b: '2' }, { a: '3' }]);
 });

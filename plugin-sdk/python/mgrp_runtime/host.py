@@ -7,7 +7,7 @@ import json
 import threading
 import time
 
-from . import scope, transfer
+from . import flow, scope, transfer
 from .batches import Batches, read_counter_table
 from .ceph_options import CephOptions
 from .databases import Databases
@@ -78,6 +78,7 @@ class Host:
         """Written for ceph-mgr, without a manifest: it is allowed everything, and expects of every call what ceph-mgr does."""
         self._documents = Documents(channel.request, init.get("documents") != "private", scope.current().documents())
         self._session = threading.local()
+        self.latest_transaction: "Optional[flow.Run]" = None
         self.batches = Batches(channel.request)
         self.queries = PerfQueries(channel.request)
         self.librados = Librados(self)
@@ -224,7 +225,7 @@ class Host:
         self.store.write(key, value, lambda accepted: self._write("set_store", {"key": key, "value": value}, accepted))
 
     def begin_transaction(self) -> int:
-        return self._channel.request("begin_transaction", {})["transaction"]
+        return self._channel.request("begin_transaction", {"within": flow.here.within} if flow.here.within else {})["transaction"]
 
     def commit_transaction(self, number: int, writes: "Mapping[str, Optional[str]]") -> None:
         self._channel.request("end_transaction", {"transaction": number, "writes": writes})
@@ -353,16 +354,17 @@ class Host:
             params["inbuf_base64"] = base64.b64encode(inbuf).decode()
         else:
             params["inbuf"] = inbuf or ""
-        self._channel.post("send_command", params, done)
+        self._channel.post("send_command", flow.with_transactions(params), done)
 
     def mon_command(self, prefix: str, inbuf: str = "", **arguments: "Any") -> "Tuple[int, Any, str]":
         """A command to the monitors, and its answer. HostError when it could not be sent."""
-        answer = self._channel.request("send_command", {
-            "target": "mon", "id": "", "cmd": dict(arguments, prefix=prefix), "tag": None, "inbuf": inbuf})
+        answer = self._channel.request("send_command", flow.with_transactions({
+            "target": "mon", "id": "", "cmd": dict(arguments, prefix=prefix), "tag": None, "inbuf": inbuf}))
         return answer.get("retval", 0), _output(answer), answer.get("stderr") or ""
 
     def send_line(self, line: str, inbuf: str) -> "Tuple[int, Any, str]":
-        reply = self._channel.request("send_command", {"target": "mon", "cmd": {"prefix": line}, "is_line": True, "inbuf": inbuf})
+        params = {"target": "mon", "cmd": {"prefix": line}, "is_line": True, "inbuf": inbuf}
+        reply = self._channel.request("send_command", flow.with_transactions(params))
         return reply.get("retval", 0), _output(reply), reply.get("stderr") or ""
 
     def start_job(self, job: "Mapping[str, Any]") -> None:
@@ -372,7 +374,7 @@ class Host:
         return self._channel.request("list_jobs", {})["jobs"]
 
     def call_route(self, call: "Mapping[str, Any]") -> "Dict[str, Any]":
-        return self._channel.request("call_route", call)
+        return self._channel.request("call_route", flow.with_transactions(dict(call)))
 
     def remote(self, module: str, method: str, args: "Sequence[Any]", kwargs: "Mapping[str, Any]") -> "Any":
         """Call a method of another module.
@@ -380,7 +382,7 @@ class Host:
         ImportError when the module does not run, NameError when it has no such method; its own failure is a RuntimeError.
         A module that is just starting is waited for, as in ceph-mgr, where all are loaded before any of them runs.
         """
-        params = {"module": module, "method": method}
+        params = flow.with_transactions({"module": module, "method": method})
         params.update(transfer.pack_arguments(args, kwargs))
         patience = time.monotonic() + _REMOTE_PATIENCE
         while True:

@@ -12,7 +12,7 @@ import time
 
 from . import host as host_module
 from . import PROTOCOL, VERSION, ceph_patches, databases, handover, idle_memory, lazy_imports, logs, lost_commands, remote_methods
-from . import scope, transfer
+from . import flow, scope, transfer
 from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure, describe
 from .handlers import Handlers
@@ -130,7 +130,7 @@ class Runner:
             except Exception as e:
                 self.connection.fail(number, "'%s' is malformed: %s: %s" % (method, type(e).__name__, e), BAD_PARAMS)
 
-    def _work(self, workers: Workers, number: int, job: "Callable[[], Any]") -> None:
+    def _work(self, workers: Workers, number: int, job: "Callable[[], Any]", within: "Any" = None) -> None:
         """Run `job` on a worker and answer with its result; a cancelled one is not started, or not answered."""
 
         def run() -> None:
@@ -138,7 +138,7 @@ class Runner:
                 return
             try:
                 try:
-                    result = job()
+                    result = flow.call(job, within or (), None, is_request=True)
                 finally:
                     self._flush_metrics()
                 if not isinstance(result, bytes):
@@ -319,7 +319,7 @@ class Runner:
     # -- calls into the module
 
     def _on_command(self, number: int, params: "Any") -> None:
-        self._work(self._commands, number, lambda: self._command(params))
+        self._work(self._commands, number, lambda: self._command(params), params.get("within"))
 
     def _command(self, params: "Any") -> bytes:
         module, host = self._module, self._host
@@ -359,7 +359,7 @@ class Runner:
                 from .shapes import plain
                 return encode(plain(response))
 
-        self._work(self._commands, number, job)
+        self._work(self._commands, number, job, params.get("within"))
 
     def _on_describe_routes(self, number: int, params: "Any") -> None:
         from .routes import describe_routes
@@ -398,7 +398,7 @@ class Runner:
                     raise ProtocolFailure(describe(e), errno=-errno.EINVAL, traceback=trimmed_traceback(e), deliberate=True) from None
                 raise
 
-        self._work(self._remotes, number, job)
+        self._work(self._remotes, number, job, params.get("within"))
 
     # -- leaving
 

@@ -3,27 +3,30 @@
 from __future__ import annotations
 
 import contextlib
+import errno
+import gc
 import json
+import sys
 import threading
+import weakref
 from typing import Any, Callable, TypeVar
 
+from . import flow
 from .errors import HostError
 from .host import current
 from .settings import LocalCopy
 
 T = TypeVar("T")
 
-_thread = threading.local()
-
 
 class Transaction:
     """The store as the function of `transaction` sees it. Reads include its own writes, which are stored when the function returns."""
 
-    def __init__(self, stored: LocalCopy) -> None:
+    def __init__(self, stored: LocalCopy, run: flow.Run) -> None:
         self._stored = stored
+        self._run = run
         self._lock = threading.Lock()
         self._writes: dict[str, str | None] = {}
-        self._is_open = True
 
     def get_store(self, key: str, default: str | None = None) -> str | None:
         """Read a key."""
@@ -55,13 +58,14 @@ class Transaction:
         self.set_store(key, json.dumps(val))
 
     def _open_writes(self) -> dict[str, str | None]:
-        if not self._is_open:
+        if not self._run.is_running:
+            self._run.is_used_late = True
             raise RuntimeError("this transaction has ended; use its store only inside its function")
         return self._writes
 
     def _close(self) -> dict[str, str | None]:
         with self._lock:
-            self._is_open = False
+            self._run.is_running = False
         return self._writes
 
 
@@ -69,29 +73,59 @@ def transaction(function: Callable[[Transaction], T]) -> T:
     """Call `function(store)` once as a transaction, and return its result when its writes are durable.
 
     A module's transactions run one at a time. The writes to `store` are stored together or not at all, and none is stored if the
-    function raises an exception. A call of `MgrModule.set_store` is not part of the transaction. Transactions cannot be nested.
+    function raises an exception, or returns while a thread that has `store` is still working. A call of `MgrModule.set_store` is not
+    part of the transaction. Transactions cannot be nested.
     """
-    if getattr(_thread, "is_in_function", False):
+    outer = flow.here.run if flow.here.run is not None and flow.here.run.is_running else None
+    if outer is not None and outer.thread == threading.get_ident():
         raise RuntimeError("transactions cannot be nested; pass the store of the outer transaction to the code that needs it")
+    flow.follow_threads()
     host = current()
-    number = host.begin_transaction()
+    earlier = host.latest_transaction
+    run = host.latest_transaction = flow.Run(host.begin_transaction())
     try:
-        result, writes = _collect(Transaction(host.store), function)
-        host.commit_transaction(number, writes)
+        # This one has its turn, so the host has aborted any function that is still running.
+        if (outer is not None and (outer.is_running or outer.has_failed)) or (earlier is not None and _may_wait_for_this_thread(earlier)):
+            raise HostError("nothing was stored, because a transaction whose function was waiting for a thread has failed; transactions "
+                            "cannot be nested, so pass its store to the thread", errno.ETIMEDOUT)
+        result, writes, store = _collect(Transaction(host.store, run), run, function)
+        _ensure_complete(run, store)
+        host.commit_transaction(run.number, writes)
         return result
     except BaseException:
+        run.has_failed, run.is_running = True, False
         with contextlib.suppress(HostError):  # The connection is closed, which aborts it too.
-            host.abort_transaction(number)
+            host.abort_transaction(run.number)
         raise
-
-
-def _collect(store: Transaction, function: Callable[[Transaction], T]) -> tuple[T, dict[str, str | None]]:
-    _thread.is_in_function = True
-    try:
-        result = function(store)
     finally:
-        _thread.is_in_function = False
+        run.work.clear()
+
+
+def _collect(store: Transaction, run: flow.Run, function: Callable[[Transaction], T]) -> tuple[T, dict[str, str | None], weakref.ref[Any]]:
+    try:
+        result = flow.call(lambda: function(store), flow.here.within, run, flow.here.is_request)
+    finally:
         writes = store._close()
     if hasattr(result, "send") and hasattr(result, "throw"):  # A coroutine or a generator, whose body has not run.
         raise TypeError("the function of a transaction must be a plain function, without 'async' or 'yield'")
-    return result, writes
+    return result, writes, weakref.ref(store)
+
+
+def _ensure_complete(run: flow.Run, store: weakref.ref[Any]) -> None:
+    """Work that has no reference to the store cannot write, so it may go on."""
+    def may_write() -> bool:
+        return store() is not None and any(is_pending() for is_pending in run.work)
+
+    if may_write():
+        gc.collect()
+    if may_write() or run.is_used_late:
+        raise RuntimeError("nothing was stored, because the transaction's function returned while a thread that has its store was still "
+                           "pending; wait for that thread in the function")
+
+
+def _may_wait_for_this_thread(run: flow.Run) -> bool:
+    """A function can pass work to a thread that it has not started, through a queue. A request of the host is not such work."""
+    if not run.is_running or flow.here.is_request:
+        return False
+    frame = sys._current_frames().get(run.thread)
+    return frame is not None and frame.f_globals.get("__name__") == "threading"

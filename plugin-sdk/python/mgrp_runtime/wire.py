@@ -33,7 +33,7 @@ _CALLS_WITHOUT_TIMEOUT = ("remote", "call_route", "begin_transaction")
 _HEAD_BYTES = 128  # More than a message needs around its parameters or result.
 
 # For the action log. Each kind of request has its own threads; the module's own threads count as `serve`.
-_TRIGGERED_CALLS = ("send_command", "remote", "set_module_option", "start_job")
+_TRIGGERED_CALLS = ("send_command", "remote", "set_module_option", "start_job", "begin_transaction")
 _TRIGGERS = {"mgr.command": "command", "mgr.notify": "notify", "mgr.remote": "remote", "mgr.shutdown": "shutdown"}
 _handling = threading.local()
 

@@ -1,8 +1,11 @@
 """What a transaction's function sees. The transcripts test the exchange with the host."""
 
 import os
+import queue
 import sys
+import threading
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
@@ -10,6 +13,8 @@ from fake_host import FakeCluster, Plugins  # noqa: E402
 from loaded_module import LoadedModule  # noqa: E402
 
 import mgrp  # noqa: E402
+from mgrp_runtime import flow  # noqa: E402
+from mgrp_runtime.errors import HostError  # noqa: E402
 
 EMPTY = "from mgr_module import MgrModule\nclass Module(MgrModule):\n    pass\n"
 STORED = {"a": "1", "b/1": "1", "b/2": "2"}
@@ -46,6 +51,55 @@ class Transactions(unittest.TestCase):
         self.assertRaisesRegex(KeyError, "kept", mgrp.transaction, fail)
         self.assertEqual({**STORED, "plain": "kept"}, self.cluster.store)
         self.assertEqual("1", mgrp.transaction(lambda store: store.get_store("a")))
+
+    def test_a_function_that_returns_while_a_thread_has_its_store_stores_nothing(self):
+        gate = threading.Event()
+        pool = self.enter_pool(gate)
+        for start in (lambda work: threading.Thread(target=work).start(), pool.submit, pool.submit):
+            def book(store):
+                store.set_store("debit", "5")
+                start(lambda: (gate.wait(), store))
+
+            self.assertRaisesRegex(RuntimeError, "still pending", mgrp.transaction, book)
+        self.assertEqual(STORED, self.cluster.store)
+
+    def test_a_function_can_wait_for_threads_that_have_its_store_and_leave_others_running(self):
+        gate = threading.Event()
+        pool = self.enter_pool(gate)
+        mgrp.transaction(lambda store: (pool.submit(store.set_store, "a", "2").result(), store))
+        mgrp.transaction(lambda store: (store.set_store("b/1", "2"), pool.submit(gate.wait)))
+        self.assertEqual({**STORED, "a": "2", "b/1": "2"}, self.cluster.store)
+
+    def test_a_transaction_in_a_thread_that_a_timed_out_function_waits_for_is_not_stored(self):
+        """This host begins every transaction at once, as the real one does after the timeout of the outer one."""
+        pool, inner = self.enter_pool(threading.Event()), lambda store: store.set_store("credit", "5")
+        with self.assertRaisesRegex(HostError, "cannot be nested"):
+            mgrp.transaction(lambda store: pool.submit(mgrp.transaction, inner).result())
+        self.assertEqual(STORED, self.cluster.store)
+
+    def test_only_a_request_of_the_host_may_follow_a_function_that_timed_out_waiting_for_an_unknown_thread(self):
+        for is_request in (False, True):
+            jobs, done, outer = queue.Queue(), threading.Event(), threading.get_ident()
+
+            def work():
+                jobs.get()
+                while sys._current_frames()[outer].f_code.co_name != "wait":
+                    pass
+                try:
+                    flow.call(lambda: mgrp.transaction(lambda store: store.set_store("credit", "5")), (), None, is_request)
+                except HostError:
+                    pass
+                done.set()
+
+            threading.Thread(target=work).start()
+            mgrp.transaction(lambda store: (jobs.put(None), done.wait()))
+            self.assertEqual(is_request, "credit" in self.cluster.store)
+
+    def enter_pool(self, gate):
+        pool = ThreadPoolExecutor(1)
+        self.addCleanup(pool.shutdown)
+        self.addCleanup(gate.set)
+        return pool
 
     def test_a_key_or_value_that_is_not_a_string_is_refused(self):
         self.assertRaisesRegex(TypeError, "must be strings", mgrp.transaction, lambda store: store.set_store("a", 2))

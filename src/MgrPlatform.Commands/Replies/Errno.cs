@@ -16,6 +16,7 @@ public static class Errno
     public const int FileTooBig = 27;          // EFBIG
     public const int NoSpace = 28;             // ENOSPC
     public const int OutOfRange = 34;          // ERANGE
+    public const int Deadlock = 35;            // EDEADLK
     public const int NotImplemented = 38;      // ENOSYS
     public const int NotEmpty = 39; // ENOTEMPTY
     public const int NotSupported = 95;        // EOPNOTSUPP

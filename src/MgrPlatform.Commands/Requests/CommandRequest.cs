@@ -14,6 +14,9 @@ public sealed record CommandRequest(JsonObject Command, ReadOnlyMemory<byte> Inp
     /// <summary>If set, a module's command runs only if its declaration still has this tag.</summary>
     public string? ExpectedDeclaration { get; init; }
 
+    /// <summary>For a module's command, the IDs of the store transactions whose functions are waiting for it.</summary>
+    public IReadOnlyList<long> OuterTransactions { get; init; } = [];
+
     /// <summary>The declaration that <see cref="CommandAdmission"/> checked it against.</summary>
     public CommandDeclaration? Declaration { get; init; }
 

@@ -6,9 +6,9 @@ public sealed partial class MessageShape
 {
     private static readonly Dictionary<string, string[]> NamesByPath = new()
     {
-        ["begin_transaction.params"] = [],
+        ["begin_transaction.params"] = ["trigger", "schedule", "session", "within"],
         ["call_route.params"] = ["module", "method", "path", "query", "headers", "body_base64", "caller", "key_kind", "may_write",
-            "audit_name"],
+            "audit_name", "within"],
         ["cluster_log.params"] = ["channel", "level", "message"],
         ["command.result"] = ["table", "tables", "findings", "failure", "retval", "stdout", "stdout_base64", "stderr"],
         ["command.result.findings"] = ["items", "headline", "severity", "context", "sections", "summary", "incomplete", "fail_on",
@@ -89,7 +89,7 @@ public sealed partial class MessageShape
         ["progress_complete.params"] = ["id"],
         ["progress_update.params"] = ["id", "message", "fraction", "add_to_ceph_s"],
         ["register_client.params"] = ["name", "addresses", "replace"],
-        ["remote.params"] = ["module", "method", "args", "kwargs", "pickle", "trigger", "schedule", "session"],
+        ["remote.params"] = ["module", "method", "args", "kwargs", "pickle", "trigger", "schedule", "session", "within"],
         ["remote.result"] = ["pickle", "value"],
         ["render.params"] = ["template", "values"],
         ["route.result"] = ["status", "headers", "json", "body", "body_base64", "table", "tables", "findings", "not_started"],
@@ -105,18 +105,18 @@ public sealed partial class MessageShape
         ["route.result.tables.columns"] = ["key", "title", "kind", "decimals", "total"],
         ["schedule.result"] = [],
         ["send_command.params"] = ["target", "id", "cmd", "inbuf", "inbuf_base64", "tag", "undefined_args", "is_line", "trigger",
-            "schedule", "session"],
+            "schedule", "session", "within"],
         ["serve_ended.params"] = ["error"],
         ["serve_ended.params.error"] = ["message", "traceback"],
         ["set_health_checks.params"] = ["checks"],
         ["set_health_checks.params.checks"] = ["*"],
         ["set_health_checks.params.checks.*"] = ["severity", "summary", "explanation", "remedy", "count", "detail"],
-        ["set_module_option.params"] = ["module", "name", "value", "localized", "secret", "trigger", "schedule", "session"],
+        ["set_module_option.params"] = ["module", "name", "value", "localized", "secret", "trigger", "schedule", "session", "within"],
         ["set_store.params"] = ["key", "value"],
         ["set_uri.params"] = ["uri", "name"],
         ["shutdown.result"] = ["state"],
         ["start.result"] = [],
-        ["start_job.params"] = ["name", "key", "title", "state", "trigger", "schedule", "session"],
+        ["start_job.params"] = ["name", "key", "title", "state", "trigger", "schedule", "session", "within"],
         ["unregister_client.params"] = ["name", "addresses"],
     };
 }

@@ -103,10 +103,13 @@ public static class HostServices
         .AddFeature(static s => new PerfQueryCalls(s.Get<HostEnvironment>(), s.Get<RunReports>()))
         .AddFeature(static s => new PlacementCalls(s.Get<HostEnvironment>()))
         .AddFeature(static s => new SettingCalls(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>()))
-        .AddFeature(static s => new StoreCalls(s.Get<HostEnvironment>(), s.Get<StoreWriter>()))
+        .AddScoped(static s => new TransactionLocks(s.Get<TimeProvider>()))
+        .AddScoped(static s => new TransactionWaits(s.Get<TransactionLocks>(), s.Get<TimeProvider>()))
+        .AddFeature(static s => new StoreCalls(
+            s.Get<HostEnvironment>(), s.Get<StoreWriter>(), s.Get<TransactionLocks>(), s.Get<TransactionWaits>()))
         .AddFeature(static s => new ChangeCalls(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(),
-            s.Get<CallerSessions>(), s.Get<ActionGate>(), s.Get<ActionTriggers>(), s.Get<ModuleRegistry>()))
+            s.Get<CallerSessions>(), s.Get<ActionGate>(), s.Get<ActionTriggers>(), s.Get<ModuleRegistry>(), s.Get<TransactionWaits>()))
         .AddScoped(static s => new ReaderKeys(s.Get<HostEnvironment>(), s.Get<RunFolder>()))
         .AddFeature(static s => new RadosCalls(
             s.Get<HostEnvironment>(), s.Get<ModuleClients>(), s.Get<ModuleModes>(), s.Get<ReaderKeys>(), s.Get<RunFolder>()))
@@ -148,7 +151,7 @@ public static class HostServices
         .AddScoped(static s => new RouteLocator(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>()))
         .AddFeature(static s => new RouteDescriptions(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddFeature(static s => new RouteCalls(
-            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<ActionGate>()));
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<ActionGate>(), s.Get<TransactionWaits>()));
 
     private static IServiceCollection AddPackages(this IServiceCollection services) => services
         .AddSingleton(new PackageOptions())

@@ -23,6 +23,7 @@ internal sealed class NativeModule(ScriptRun run)
         FileBinding.AddTo(native);
         SocketBinding.AddTo(native);
         HttpBinding.AddTo(native);
+        SdkBinding.AddTo(native);
         return native.Exports;
     }
 

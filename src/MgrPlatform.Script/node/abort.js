@@ -19,7 +19,7 @@ class Signal {
   /** @param {number} ms */
   static timeout(ms) {
     const signal = new Signal();
-    setTimeout(() => signal[ABORT](named('TimeoutError', 'The operation was aborted due to timeout')), ms);
+    setTimeout(() => signal[ABORT](named('TimeoutError', 'The operation was aborted due to timeout')), ms).unref();
     return signal;
   }
 

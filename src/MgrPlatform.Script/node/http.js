@@ -1,5 +1,6 @@
 'use strict';
 
+const { currentFlow, workOf } = require('./flow.js');
 const native = require('./native');
 const { abortError } = require('./abort.js');
 const { bytesOf } = require('./buffer.js');
@@ -59,10 +60,18 @@ class ClientRequest extends Incoming {
     };
     const { method = 'GET', follows = false, proxy = '', ca = [] } = this.#options;
     const route = { follows, proxy: String(proxy), ca: [ca].flat().map(String).join('\n') };
+    const work = workOf(currentFlow());
     const abort = native.request(
       method, this.#url.href, [...this.#headers].flat(), Buffer.concat(this.#body), route, head,
-      (error, bytes) => (response ?? this).take(error, bytes));
+      (error, bytes) => {
+        if (!bytes) {
+          work?.delete(this);
+        }
+        (response ?? this).take(error, bytes);
+      });
+    work?.add(this);
     this.once('close', () => {
+      work?.delete(this);
       abort();
       response?.destroy(new Error('aborted'));
     });

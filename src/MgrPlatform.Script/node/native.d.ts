@@ -9,6 +9,10 @@ export function print(stream: 1 | 2, text: string): void;
 export function schedule(ms: number, callback: () => void): number;
 export function unschedule(id: number): void;
 
+export function currentFlow(): unknown;
+export function setFlow(flow: unknown): void;
+export function freezeDeeply(value: unknown): void;
+
 export function encode(text: string, encoding: string): ArrayBuffer;
 export function decode(bytes: ArrayBufferView, encoding: string): string;
 export function byteLength(text: string): number;

@@ -1,5 +1,6 @@
 'use strict';
 
+const { currentFlow, runInFlow, workOf } = require('./flow.js');
 const native = require('./native');
 
 /** @typedef {(...args: unknown[]) => void} Callback */
@@ -9,26 +10,44 @@ class Timeout {
   #id = 0;
   #ms;
   #fire;
+  #flow = currentFlow();
 
   /** @param {() => void} callback @param {number} ms @param {boolean} repeats */
   constructor(callback, ms, repeats) {
     this.#ms = ms;
-    this.#fire = !repeats ? callback : () => {
-      this.refresh();
-      callback();
+    this.#fire = () => {
+      if (repeats) {
+        this.refresh();
+      } else {
+        workOf(this.#flow)?.delete(this);
+      }
+      runInFlow(this.#flow, callback);
     };
-    this.#id = native.schedule(ms, this.#fire);
+    this.#schedule();
   }
 
   refresh() {
     this.close();
-    this.#id = native.schedule(this.#ms, this.#fire);
+    this.#schedule();
     return this;
   }
 
-  close() { native.unschedule(this.#id); }
+  close() {
+    native.unschedule(this.#id);
+    this.unref();
+  }
+
   ref() { return this; }
-  unref() { return this; }
+
+  unref() {
+    workOf(this.#flow)?.delete(this);
+    return this;
+  }
+
+  #schedule() {
+    this.#id = native.schedule(this.#ms, this.#fire);
+    workOf(this.#flow)?.add(this);
+  }
 }
 
 /** @param {number} ms */

@@ -163,8 +163,16 @@ public sealed class MemoryBackend : IModuleBackend
             return Task.FromException(new PluginSdk.ModuleCallException(-Errno.NoSpace, "no space left on device"));
         }
 
+        return SetStoreLaterAsync(key, value);
+    }
+
+    /// <summary>A write waits for this task, as it would for slow monitors.</summary>
+    public Task StoreGate { get; set; } = Task.CompletedTask;
+
+    private async Task SetStoreLaterAsync(string key, string? value)
+    {
+        await StoreGate;
         SetStore([key], value);
-        return Task.CompletedTask;
     }
 
     /// <summary>Changes several keys in one commit.</summary>

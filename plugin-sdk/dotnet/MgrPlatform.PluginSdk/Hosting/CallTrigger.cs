@@ -3,10 +3,16 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
-/// <summary>The request of the host that the current code is handling. The host shows it in the module's action log.</summary>
+/// <summary>The request of the host that the current code is handling. It goes into the action log, and reveals deadlocks.</summary>
 internal sealed record CallTrigger(string Kind, long? Session, string? Schedule)
 {
     private static readonly AsyncLocal<CallTrigger?> Current = new();
+
+    /// <summary>The IDs of the transactions that have caused the request.</summary>
+    private long[] Outer { get; init; } = [];
+
+    /// <summary>The transaction whose function has started the current code.</summary>
+    private TransactionRun? Transaction { get; init; }
 
     /// <summary>Holds for the calling async method and for all that it starts.</summary>
     public static void Enter(string method, JsonElement parameters)
@@ -16,7 +22,27 @@ internal sealed record CallTrigger(string Kind, long? Session, string? Schedule)
             : (long?)null;
         var isTrigger = method is "command" or "notify" or "remote" or "schedule" or "job" or "route" or "shutdown";
         var schedule = method == "schedule" ? Replies.Text(parameters, "name") : null;
-        Current.Value = isTrigger ? new CallTrigger(method, session, schedule) : null;
+        long[] outer = isTrigger && parameters.ValueKind == JsonValueKind.Object && parameters.TryGetProperty("within", out var ids)
+            ? [.. ids.EnumerateArray().Select(static id => id.GetInt64())]
+            : [];
+        Current.Value = isTrigger ? new CallTrigger(method, session, schedule) { Outer = outer } : null;
+    }
+
+    /// <inheritdoc cref="Enter(string, JsonElement)"/>
+    public static void Enter(TransactionRun transaction) =>
+        Current.Value = (Current.Value ?? new CallTrigger("serve", null, null)) with { Transaction = transaction };
+
+    /// <returns>The same parameters, with the transactions that are waiting for the call.</returns>
+    public static JsonObject AddTransactionsTo(JsonObject parameters)
+    {
+        var outer = Current.Value?.Outer ?? [];
+        long[] ids = Current.Value?.Transaction is { IsRunning: true } own ? [.. outer, own.Id] : outer;
+        if (ids.Length > 0)
+        {
+            parameters["within"] = new JsonArray([.. ids.Select(static id => (JsonNode)id)]);
+        }
+
+        return parameters;
     }
 
     /// <returns>The same parameters, with the trigger added.</returns>
@@ -33,6 +59,6 @@ internal sealed record CallTrigger(string Kind, long? Session, string? Schedule)
             parameters["schedule"] = schedule;
         }
 
-        return parameters;
+        return AddTransactionsTo(parameters);
     }
 }

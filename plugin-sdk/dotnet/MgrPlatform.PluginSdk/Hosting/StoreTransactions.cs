@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 
 namespace MgrPlatform.PluginSdk.Hosting;
@@ -6,12 +5,12 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>Runs one module's functions as transactions. The host does the locking, the limits, the timeout and the commit.</summary>
 internal sealed class StoreTransactions(IHostChannel channel)
 {
-    // A task that the function starts inherits this and can outlive the function, so the value is reset when the function ends.
-    private readonly AsyncLocal<StrongBox<bool>?> _isInFunction = new();
+    // A task that the function starts inherits this, and can outlive the function.
+    private readonly AsyncLocal<TransactionRun?> _current = new();
 
     public async Task<T> RunAsync<T>(IStoreData stored, Func<IStoreData, Task<T>> work, CancellationToken cancellationToken)
     {
-        if (_isInFunction.Value is { Value: true })
+        if (_current.Value is { IsRunning: true })
         {
             throw TransactionBuffer.Nested();
         }
@@ -21,7 +20,9 @@ internal sealed class StoreTransactions(IHostChannel channel)
         try
         {
             var id = await begin.WaitAsync(cancellationToken).ConfigureAwait(false);
-            var (result, writes) = await CollectAsync(stored, work).ConfigureAwait(false);
+            var run = new TransactionRun(id);
+            var (result, writes) = await CollectAsync(run, stored, work).ConfigureAwait(false);
+            await run.EnsureCompleteAsync(cancellationToken).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
             await EndAsync(new JsonObject { ["transaction"] = id, ["writes"] = writes }).WaitAsync(cancellationToken).ConfigureAwait(false);
             return result;
@@ -33,10 +34,12 @@ internal sealed class StoreTransactions(IHostChannel channel)
         }
     }
 
-    private async Task<(T Result, JsonObject Writes)> CollectAsync<T>(IStoreData stored, Func<IStoreData, Task<T>> work)
+    private async Task<(T Result, JsonObject Writes)> CollectAsync<T>(TransactionRun run, IStoreData stored, Func<IStoreData, Task<T>> work)
     {
-        var buffer = new TransactionBuffer(stored);
-        var isInFunction = _isInFunction.Value = new StrongBox<bool>(true);
+        var buffer = new TransactionBuffer(stored, run);
+        run.Enter(buffer);
+        CallTrigger.Enter(run);
+        _current.Value = run;
         T result;
         JsonObject writes;
         try
@@ -45,7 +48,7 @@ internal sealed class StoreTransactions(IHostChannel channel)
         }
         finally
         {
-            isInFunction.Value = false;
+            run.Leave();
             writes = buffer.Close();
         }
 
@@ -55,7 +58,7 @@ internal sealed class StoreTransactions(IHostChannel channel)
     /// <summary>The call is never cancelled, because the transaction could not be aborted without the ID in its response.</summary>
     private async Task<long> BeginAsync()
     {
-        var begun = await channel.CallAsync("begin_transaction", [], CancellationToken.None).ConfigureAwait(false);
+        var begun = await channel.CallAsync("begin_transaction", CallTrigger.AddTo([]), CancellationToken.None).ConfigureAwait(false);
         return Replies.Integer(begun, "transaction");
     }
 

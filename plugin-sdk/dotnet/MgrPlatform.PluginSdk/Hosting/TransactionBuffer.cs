@@ -4,13 +4,12 @@ using System.Text.Json.Nodes;
 namespace MgrPlatform.PluginSdk.Hosting;
 
 /// <summary>The store of a transaction's function: its own writes on top of the module's copy. Thread-safe.</summary>
-internal sealed class TransactionBuffer(IStoreData stored) : IStoreData
+internal sealed class TransactionBuffer(IStoreData stored, TransactionRun run) : IStoreData
 {
     private readonly Lock _gate = new();
     private Dictionary<string, string?>? _writes = new(StringComparer.Ordinal);
 
-    private Dictionary<string, string?> Writes => _writes ?? throw new InvalidOperationException(
-        "this transaction has ended; use its store only inside its function, and await all work there");
+    private Dictionary<string, string?> Writes => _writes ?? throw run.RefuseLateUse();
 
     public static InvalidOperationException Nested() =>
         new("transactions cannot be nested; pass the store of the outer transaction to the code that needs it");

@@ -129,7 +129,7 @@ internal sealed class WorkCall(
 
         call.Cancel();
         run.LogStacks($"{Subject} passed its timeout");
-        if (!await CompletesAsync(ended.WaitAsync(env.Options.StuckGrace, env.Time)))
+        if (!await agent.Commits.CompletesWithinAsync(ended, env.Options.StuckGrace))
         {
             agent.Fault(run.Number, $"{Subject}: {TimedOut}, and did not stop when it was cancelled");
         }

@@ -24,7 +24,7 @@ namespace MgrPlatform.Modules.Features.Calls;
 /// <summary>The calls by which a run can change something outside its own module: commands and remote calls.</summary>
 internal sealed class ChangeCalls(
     HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands, CommandRouter router, CallerSessions sessions,
-    ActionGate gate, ActionTriggers triggers, ModuleRegistry plugins) : IHostFeature
+    ActionGate gate, ActionTriggers triggers, ModuleRegistry plugins, TransactionWaits waits) : IHostFeature
 {
     private readonly ModuleArguments _arguments = new(env.Backend, modules, commands);
     private readonly CommandOrder _order = new();
@@ -143,14 +143,23 @@ internal sealed class ChangeCalls(
 
         owner?.ReceiveSecrets(agent, MessageTexts.Of(parameters));
 
+        // The monitors would not pass on which transactions are waiting for the command.
+        var outer = waits.FindOuter(caller, parameters);
+        request = outer.Count == 0 ? request : request with { OuterTransactions = [.. outer.Select(static open => open.Id)] };
+
         // A module's declaration says nothing about a monitor command of the same name, so it must not let one pass as a read.
-        var staysInHost = isObserved && owner is not null && ChangeRules.IsBuiltInChange(target, request) is null;
+        var staysInHost = (isObserved || outer.Count > 0) && owner is not null && ChangeRules.IsBuiltInChange(target, request) is null;
 
         // Ceph's monitors log the commands that they relay to the manager.
         var hasSecret = entry is not null && SecretArguments.AreGiven(entry.Declaration, request.Command);
-        Task<CommandResult> DeliverAsync() => target.Type == "mgr" || hasSecret || staysInHost || IsDeniedByMonitors(target, request)
-            ? router.ExecuteForModuleAsync(request, cancellationToken)
-            : env.Backend.SendCommandAsync(target, request.Command, request.Input, cancellationToken);
+        var isLocal = target.Type == "mgr" || hasSecret || staysInHost || IsDeniedByMonitors(target, request);
+        Task<CommandResult> ExecuteAsync(CancellationToken token) => isLocal
+            ? router.ExecuteForModuleAsync(request, token)
+            : env.Backend.SendCommandAsync(target, request.Command, request.Input, token);
+        Task<CommandResult> DeliverAsync() => outer.Count > 0 && modules.Find(FindHandler(owner, request)?.Module ?? "") is { } handler
+            ? DeliverWatchedAsync(
+                outer, handler, owner is null ? $"{request.Command["schedule"]}" : null, ExecuteAsync, cancellationToken)
+            : ExecuteAsync(cancellationToken);
         Task<CommandResult> SendAsync() => env.Options.Interceptor is { } interceptor
             ? interceptor.InterceptAsync(
                 new(agent.Name, target, request, IsLocal: entry is not null, agent.Secrets.Apply, env.Backend.FindDocument), DeliverAsync)
@@ -163,6 +172,20 @@ internal sealed class ChangeCalls(
         return new(isChange
             ? new CallPlan.Change(command.Describe(), ForwardAsync, FinishAsync) { UnclassifiedPrefix = unclassified }
             : new CallPlan.Read(() => FinishAsync(ForwardAsync())));
+    }
+
+    private async Task<CommandResult> DeliverWatchedAsync(
+        IReadOnlyList<OpenTransaction> outer, ModuleAgent handler, string? schedule, Func<CancellationToken, Task<CommandResult>> execute,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await waits.CallAsync(outer, handler, isQueued: schedule is null, schedule, execute, cancellationToken);
+        }
+        catch (ModuleCallException error) when (error.Errno == -Errno.Deadlock)
+        {
+            return CommandResult.Failure(Errno.Deadlock, error.Message);
+        }
     }
 
     private async Task<RpcReply> FinishCommandAsync(ModuleCalls caller, ResolvedCommand command, Task<CommandResult> reply)
@@ -295,7 +318,9 @@ internal sealed class ChangeCalls(
         triggers.BeginRemoteCall(agent.Name, callee.Name);
         try
         {
-            return await callee.RemoteAsync(method, WriteCall, cancellationToken);
+            return await waits.CallAsync(
+                waits.FindOuter(caller, parameters), callee, isQueued: false, schedule: null,
+                token => callee.RemoteAsync(method, WriteCall, token), cancellationToken);
         }
         finally
         {
@@ -306,6 +331,7 @@ internal sealed class ChangeCalls(
         {
             writer.WriteString("caller", agent.Name);
             writer.WriteString("method", method);
+            OuterTransactions.Write(writer, OuterTransactions.Read(parameters));
             if (!plugin.Capabilities.IsUnrestricted && callee != agent)
             {
                 // Every client of Ceph's orchestrator calls this one private method, through OrchestratorClientMixin.

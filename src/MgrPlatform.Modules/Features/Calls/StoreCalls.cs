@@ -16,7 +16,7 @@ using Writes = System.Collections.Generic.Dictionary<string, string?>;
 namespace MgrPlatform.Modules.Features.Calls;
 
 /// <summary>A run's calls for its store: single writes and transactions.</summary>
-internal sealed class StoreCalls(HostEnvironment env, StoreWriter writer) : IHostFeature
+internal sealed class StoreCalls(HostEnvironment env, StoreWriter writer, TransactionLocks locks, TransactionWaits waits) : IHostFeature
 {
     private const int MaxTransactionKeys = 1000;
     private const int MaxTransactionBytes = 1 << 20;
@@ -24,14 +24,12 @@ internal sealed class StoreCalls(HostEnvironment env, StoreWriter writer) : IHos
     /// <summary>For a module whose commands have no deadline. Its other transactions must not wait forever.</summary>
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly TransactionLocks _locks = new(env.Time);
-
     public void Register(FeatureRegistry registry)
     {
         registry.Calls.AddPlanned("set_store", CallEffect.OwnData, NeedsKey, PlanWrite);
         registry.Calls.AddPlanned("begin_transaction", CallEffect.OwnData, Needs.Nothing, PlanBegin);
         registry.Calls.AddPlanned<Writes>("end_transaction", CallEffect.OwnData, EndAsync, NeedsKeys, PlanCommit);
-        registry.RunEnded += _locks.Abort;
+        registry.RunEnded += locks.Abort;
     }
 
     private static string CheckKey(string key) => key.Length is > 0 and <= 512
@@ -103,10 +101,11 @@ internal sealed class StoreCalls(HostEnvironment env, StoreWriter writer) : IHos
     }
 
     /// <summary>The guard makes this wait until the previous run is gone, so that the function reads that run's last writes.</summary>
-    private CallPlan PlanBegin(ModuleCalls caller, JsonElement _, CancellationToken cancellationToken) =>
+    private CallPlan PlanBegin(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken) =>
         new CallPlan.OwnChange("begins a transaction", async () =>
         {
-            var id = await _locks.BeginAsync(caller, TimeoutOf(caller), () => writer.SettleAsync(caller.Agent.Name), cancellationToken);
+            Task SettleAsync() => caller.Agent.Commits.MeasureAsync(() => writer.SettleAsync(caller.Agent.Name));
+            var id = await waits.BeginAsync(caller, parameters, TimeoutOf(caller), SettleAsync, cancellationToken);
             return new RpcReply(json => json.WriteNumber("transaction", id));
         });
 
@@ -114,21 +113,20 @@ internal sealed class StoreCalls(HostEnvironment env, StoreWriter writer) : IHos
     private async Task<RpcReply> EndAsync(
         ModuleCalls caller, JsonElement parameters, Func<Writes, Task<RpcReply>> commit, CancellationToken cancellationToken)
     {
-        using var open = _locks.Take(caller, Number(parameters, "transaction"));
+        using var open = locks.Take(caller, Number(parameters, "transaction"), out var refusal);
         if (!parameters.TryGetProperty("writes", out var given))
         {
             return default;
         }
 
-        var writes = open is not null ? ReadWrites(given) : throw new ModuleCallException(
-            -Errno.TimedOut,
-            $"nothing was stored, because the transaction's function ran for more than {TimeoutOf(caller).TotalSeconds:0.###} s; "
-                + "it must not wait for another transaction of this module");
+        var writes = open is not null
+            ? ReadWrites(given)
+            : throw refusal ?? new ModuleCallException(-Errno.Invalid, "nothing was stored, because this run has no such open transaction");
         return writes.Count == 0 ? default : await commit(writes);
     }
 
     private ValueTask<CallPlan> PlanCommit(ModuleCalls caller, Writes writes, CancellationToken _) =>
-        new(Plan(caller, writes, () => writer.CommitAsync(caller.Agent.Name, writes)));
+        new(Plan(caller, writes, () => caller.Agent.Commits.MeasureAsync(() => writer.CommitAsync(caller.Agent.Name, writes))));
 
     private CallPlan.OwnWrite Plan(ModuleCalls caller, IReadOnlyCollection<KeyValuePair<string, string?>> writes, Func<Task> store)
     {

@@ -8,6 +8,7 @@ using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Features.Calls;
 using MgrPlatform.Modules.Runs.Logs;
 using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.Modules.Runs.Secrets;
@@ -17,7 +18,8 @@ using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>Handles <c>call_route</c>. A request takes the path of a command, so a reload neither refuses nor drops it.</summary>
-internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, ActionTriggers triggers, ActionGate gate) : IHostFeature
+internal sealed class RouteCalls(
+    HostEnvironment env, ModuleDirectory modules, ActionTriggers triggers, ActionGate gate, TransactionWaits waits) : IHostFeature
 {
     private readonly RouteAudit _audit = new(entry => env.Backend.WriteClusterLog(entry), env.Time);
 
@@ -46,7 +48,9 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
         var agent = FindModule(request);
         return new CallPlan.Route(agent.Name, request.Method == "GET", async guardWrite =>
         {
-            var reply = await ForwardAsync(caller, agent, request, parameters, guardWrite, cancellationToken);
+            var reply = await waits.CallAsync(
+                waits.FindOuter(caller, parameters), agent, isQueued: true, schedule: null,
+                token => ForwardAsync(caller, agent, request, parameters, guardWrite, token), cancellationToken);
             return reply.ToResult();
         });
     }
@@ -82,7 +86,11 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, A
             }
 
             using var trigger = triggers.Begin(agent.Name, "route", match.Route.Name, $" by {request.Caller}");
-            var call = new QueuedCall("route", match.Route.Name, writer => request.Write(writer, match));
+            var call = new QueuedCall("route", match.Route.Name, writer =>
+            {
+                request.Write(writer, match);
+                OuterTransactions.Write(writer, OuterTransactions.Read(parameters));
+            });
             async Task<RouteReply> HandleAsync() => Read(agent, run, call.Handler, await run.CallAsync(call, cancellationToken));
             return sender is null
                 ? await HandleAsync()

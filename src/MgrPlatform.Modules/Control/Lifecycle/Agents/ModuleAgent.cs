@@ -37,6 +37,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         Describer = new ModuleDescriber(this, _env, shared);
         Runs = new RunSupervisor(this, _env, shared);
         Gate = new CallGate(this, _env.Time);
+        Commits = new CommitTime(_env.Time);
         Ports = new KeptPorts(Log, _env);
         _loop = new AgentLoop(this, shared);
         _running = Task.Run(() => _loop.RunAsync(_inbox));
@@ -51,6 +52,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public ModuleDescriber Describer { get; }
 
     public PendingWrites Writes { get; } = new();
+
+    public CommitTime Commits { get; }
 
     /// <summary>A manager's store is in the monitors, and a sidecar has its own.</summary>
     public bool CanReachStore => _env.Options.IsSidecar || _env.Backend.HasMonitorSession;

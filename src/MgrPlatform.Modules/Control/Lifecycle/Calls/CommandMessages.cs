@@ -36,6 +36,7 @@ internal static class CommandMessages
         LongText.Write(writer, "inbuf", request.Input.Span);
         writer.WriteNumber("session", session);
         writer.WriteString("caller", request.Caller.ApiIdentity ?? request.Caller.Name);
+        OuterTransactions.Write(writer, request.OuterTransactions);
     }
 
     /// <returns>Null when the response does not have the members of a result.</returns>

@@ -332,7 +332,7 @@ internal sealed class ModuleRun
         }
 
         var grace = TimeSpan.FromSeconds(Math.Max(options.StuckGrace.TotalSeconds, Math.Min(deadline.TotalSeconds, MaxGraceSeconds)));
-        if (_time.GetElapsedTime(Math.Max(oldest.Started, _profiledAt)) > deadline + grace)
+        if (_time.GetElapsedTime(Math.Max(oldest.Started, _profiledAt)) - (CommitTime - oldest.CommitTime) > deadline + grace)
         {
             return $"command '{oldest.Prefix}' was still running after {elapsed.TotalSeconds:0} s (deadline {deadline.TotalSeconds:0.#} s)";
         }
@@ -343,6 +343,8 @@ internal sealed class ModuleRun
 
     /// <summary>The host may not have read the response to a ping, so the wait for it starts again.</summary>
     public void NoteHostStall() => _pings.RestartWait();
+
+    private TimeSpan CommitTime => Calls?.Agent.Commits.Total ?? TimeSpan.Zero;
 
     /// <summary>The permit is released only when the module replies, however late that is.</summary>
     private async Task<JsonElement> HoldPermitAsync(long id, bool isPipelined, Task<JsonElement> reply)
@@ -373,7 +375,7 @@ internal sealed class ModuleRun
     private async Task<CallOutcome> SendAsync(QueuedCall request, TimeSpan remaining, bool isPipelined, CancellationToken cancellationToken)
     {
         var id = Interlocked.Increment(ref _lastCommand);
-        var command = new CommandInFlight(request.Name, _time.GetTimestamp());
+        var command = new CommandInFlight(request.Name, _time.GetTimestamp(), CommitTime);
         _inFlight[id] = command;
         var call = _runner.Begin(request.Method, writer => request.WriteParameters(writer, remaining, isPipelined));
         if (call.IsUnsent)
@@ -490,7 +492,7 @@ internal sealed class ModuleRun
         return CommandResult.Failure(Errno.Invalid, text);
     }
 
-    private sealed record CommandInFlight(string Prefix, long Started)
+    private sealed record CommandInFlight(string Prefix, long Started, TimeSpan CommitTime)
     {
         private int _isOverdue;
 
