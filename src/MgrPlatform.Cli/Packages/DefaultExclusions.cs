@@ -20,7 +20,7 @@ internal sealed partial class DefaultExclusions(IgnoreFile ignored)
 
         if (entry.Role >= FileRole.Generated)
         {
-            if (LikeLeftover().IsMatch(entry.Name) && !ignored.Confirms(path))
+            if (LikeLeftover().IsMatch(entry.Name) && !ignored.Confirms(path, entry.IsDirectory))
             {
                 _doubtful.Add(entry.IsDirectory ? path + "/" : path);
             }

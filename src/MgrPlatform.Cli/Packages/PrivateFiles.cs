@@ -1,5 +1,3 @@
-using System.IO.Compression;
-using System.Text;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Catalog;
@@ -14,33 +12,41 @@ namespace MgrPlatform.Cli.Packages;
 internal sealed partial class PrivateFiles(Plugin plugin, IgnoreFile ignored)
 {
     private const int MaxListed = 50;
-    private const int HeadLength = 4096;
 
     /// <param name="sources">Maps each path in the package to the file on disk.</param>
     /// <exception cref="CommandLineException">The package has such a file, and the ignore file does not confirm it.</exception>
     public async Task RefuseAsync(IReadOnlyDictionary<string, string> sources, CancellationToken cancellationToken)
     {
         string[] undecided = [.. sources.Keys
-            .Where(path => path != PluginManifest.FileName && !Library().IsMatch(path) && !GitIgnored.PartsOf(path).Any(ignored.Confirms))
+            .Where(path => path != PluginManifest.FileName && !Library().IsMatch(path) && !ignored.Confirms(path, isDirectory: false))
             .Order(StringComparer.Ordinal)];
 
         // The output of 'dotnet publish' has the project's data files under the same paths.
         var unversioned = await GitIgnored.FindAsync(
             plugin.Folder, Array.FindAll(undecided, path => File.Exists(Path.Join(plugin.Folder, path))), cancellationToken);
         var outputs = FindOutputDirectories(unversioned);
-        unversioned.RemoveWhere(path => outputs.Contains(path.Split('/')[0]) || IsCompiled(path));
-        var found = (
-            from path in undecided
-            let kind = FindClusterData(sources[path]) ?? (unversioned.Contains(path) ? "ignored by git" : null)
-            where kind is not null
-            select $"  {ControlCharacters.Replace(path)} is {kind}\n").ToList();
+        unversioned.RemoveWhere(path => outputs.Contains(path.Split('/')[0]) || IsCompiled(path)
+            || GitIgnored.PartsOf(path).SkipLast(1).Any(ignored.ConfirmsContents));
+        List<string> found = [];
+        foreach (var path in undecided)
+        {
+            var data = await ClusterData.FindAsync(sources[path], cancellationToken);
+            if (data is not null || unversioned.Contains(path))
+            {
+                found.Add($"  {ControlCharacters.Replace(path)} is {data ?? "ignored by git"}\n");
+            }
+        }
+
         if (found.Count > 0)
         {
             throw new CommandLineException(
                 $"cannot pack {plugin.Name}, because these files may be private:\n{string.Concat(found.Take(MaxListed))}"
                     + (found.Count > MaxListed ? $"  and {found.Count - MaxListed} more\n" : "")
-                    + $"Add a line for each file or its directory to {Path.Join(plugin.Folder, IgnoreFile.Name)}: "
-                    + "'NAME' leaves it out, and '!NAME' packs it.",
+                    + $"Add a line for each file to {Path.Join(plugin.Folder, IgnoreFile.Name)}: "
+                    + "'NAME' leaves it out, and '!NAME' without a wildcard packs it."
+                    + (unversioned.Any(static path => path.Contains('/', StringComparison.Ordinal))
+                        ? "\nA new line '!DIRECTORY/' packs all files in that directory that git ignores."
+                        : ""),
                 ExitCode.Failure);
         }
     }
@@ -51,45 +57,6 @@ internal sealed partial class PrivateFiles(Plugin plugin, IgnoreFile ignored)
 
     [GeneratedRegex(@"(\.[cm]?js(\.map)?|\.d\.[cm]?ts(\.map)?)$")]
     private static partial Regex CompilerSuffix();
-
-    [GeneratedRegex("""\A\s*\{(?=.*"module"\s*:)(?=.*"store_version"\s*:)(?=.*"values"\s*:)""", RegexOptions.Singleline)]
-    private static partial Regex Export();
-
-    private static string? FindClusterData(string file)
-    {
-        var head = ReadHead(file);
-        var isTar = head.Contains("\0ustar", StringComparison.Ordinal);
-        return head switch
-        {
-            _ when isTar && head.Contains("\"mgrp-snapshot\"", StringComparison.Ordinal) => "a cluster's snapshot",
-            _ when isTar && head.Contains("keyring\0", StringComparison.Ordinal) => "an archive with a keyring",
-            _ when Export().IsMatch(head) => "a module's export",
-            _ => null,
-        };
-    }
-
-    /// <summary>The start of a file as text, after gzip.</summary>
-    private static string ReadHead(string path)
-    {
-        if (new FileInfo(path).Length == 0)
-        {
-            return ""; // Opening a named pipe would block.
-        }
-
-        using var file = File.OpenRead(path);
-        var isCompressed = file.ReadByte() == 0x1f && file.ReadByte() == 0x8b;
-        file.Position = 0;
-        using var reader = new StreamReader(isCompressed ? new GZipStream(file, CompressionMode.Decompress) : file, Encoding.Latin1);
-        var head = new char[HeadLength];
-        try
-        {
-            return new string(head, 0, reader.ReadBlock(head));
-        }
-        catch (InvalidDataException)
-        {
-            return "";
-        }
-    }
 
     /// <summary>The usual output directories of a build script, and that of a generated entry point.</summary>
     private string[] FindOutputDirectories(HashSet<string> unversioned)

@@ -8,6 +8,9 @@ namespace MgrPlatform.Cli.Tests.Packages;
 [Trait("tier", "slow")]
 public sealed class PrivateFilesTests : IDisposable
 {
+    private static readonly byte[] Export =
+        new StoreExport("hello", 1, null, null, new Dictionary<string, byte[]> { ["token"] = [1] }).ToBytes();
+
     private readonly PluginFolder _plugin = new("python");
 
     public PrivateFilesTests() => _plugin.Write("module.py");
@@ -68,11 +71,10 @@ public sealed class PrivateFilesTests : IDisposable
     [Fact]
     public async Task The_data_of_a_cluster_is_recognized_under_any_name()
     {
-        var export = new StoreExport("hello", 1, null, null, new Dictionary<string, byte[]> { ["token"] = [1] }).ToBytes();
-        File.WriteAllBytes($"{_plugin.Path}/a", export);
+        File.WriteAllBytes($"{_plugin.Path}/a", Export);
         using (var packed = new GZipStream(File.Create($"{_plugin.Path}/b"), CompressionLevel.Fastest))
         {
-            packed.Write(export);
+            packed.Write(Export);
         }
 
         File.Copy(SampleSnapshot.Path, $"{_plugin.Path}/c");
@@ -88,6 +90,72 @@ public sealed class PrivateFilesTests : IDisposable
         Assert.Equal(
             ["a is a module's export", "b is a module's export", "c is a cluster's snapshot", "d is an archive with a keyring"],
             await FindUndecidedAsync());
+    }
+
+    [Theory]
+    [InlineData("!*.json\n!*.local\n!/data/**\n", "data/backup.json", "data/token.local")]
+    [InlineData("/*\n!/module.py\n!/data/\n", "data/backup.json", "data/token.local")]
+    [InlineData("*\n!*/\n!/module.py\n!/data/\n!/data/**\n", "data/backup.json", "data/token.local")]
+    [InlineData("/*\n!/module.py\n!/data/\n!/data/\n", "data/backup.json")]
+    [InlineData("!/data/\n", "data/backup.json")]
+    [InlineData("/*\n!/module.py\n!/data/\n!/data/backup.json\n!token.local\n")]
+    public async Task Only_a_line_that_is_meant_for_a_private_file_confirms_it(string patterns, params string[] undecided)
+    {
+        _plugin.Write(".gitignore", "*.local\n");
+        _plugin.Write(".mgrpignore", patterns);
+        WriteAll("data/token.local", "data/public.json");
+        File.WriteAllBytes($"{_plugin.Path}/data/backup.json", Export);
+
+        Assert.Equal(undecided, (await FindUndecidedAsync()).Select(static line => line.Split(' ')[0]));
+    }
+
+    [Fact]
+    public async Task The_data_of_a_cluster_is_recognized_anywhere_in_an_archive()
+    {
+        var filler = new byte[100_000];
+        File.WriteAllBytes($"{_plugin.Path}/a.tgz", Tgz(("filler", filler), ("saved", Export)));
+        File.WriteAllBytes($"{_plugin.Path}/b.zip", Zip(("filler", filler), ("inner.tgz", Tgz(("saved", Export)))));
+        File.WriteAllBytes($"{_plugin.Path}/c.tgz", Tgz(("inner.zip", Zip(("saved", File.ReadAllBytes(SampleSnapshot.Path))))));
+        File.WriteAllBytes($"{_plugin.Path}/d.zip", Zip(("ceph.client.admin.keyring", filler)));
+        File.WriteAllBytes($"{_plugin.Path}/harmless.zip", Zip(("keyring/core.py", filler), ("inner.tgz", Tgz(("filler", filler)))));
+        File.WriteAllBytes($"{_plugin.Path}/cut.zip", Zip(("filler", filler))[..50]);
+        File.WriteAllBytes($"{_plugin.Path}/cut.tgz", Tgz(("filler", filler))[..^40]);
+
+        Assert.Equal(
+            [
+                "a.tgz is an archive with a module's export", "b.zip is an archive with a module's export",
+                "c.tgz is an archive with a cluster's snapshot", "d.zip is an archive with a keyring",
+            ],
+            await FindUndecidedAsync());
+    }
+
+    private static byte[] Tgz(params (string Name, byte[] Content)[] files)
+    {
+        using var archive = new MemoryStream();
+        using (var tar = new TarWriter(new GZipStream(archive, CompressionLevel.Fastest)))
+        {
+            foreach (var (name, content) in files)
+            {
+                tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = new MemoryStream(content) });
+            }
+        }
+
+        return archive.ToArray();
+    }
+
+    private static byte[] Zip(params (string Name, byte[] Content)[] files)
+    {
+        using var archive = new MemoryStream();
+        using (var zip = new ZipArchive(archive, ZipArchiveMode.Create))
+        {
+            foreach (var (name, content) in files)
+            {
+                using var entry = zip.CreateEntry(name).Open();
+                entry.Write(content);
+            }
+        }
+
+        return archive.ToArray();
     }
 
     private void WriteAll(params string[] files) => Array.ForEach(files, file => _plugin.Write(file));

@@ -5,7 +5,7 @@ using MgrPlatform.Modules.Data.Catalog;
 namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>The patterns of a plugin's <c>.mgrpignore</c>, in the syntax of <c>.gitignore</c>.</summary>
-public sealed class IgnoreFile
+public sealed partial class IgnoreFile
 {
     public const string Name = ".mgrpignore";
 
@@ -43,10 +43,22 @@ public sealed class IgnoreFile
 
     /// <summary>A negated pattern keeps a data file that is named like a log.</summary>
     public bool Requests(string path, FolderEntry entry) => entry is { Role: FileRole.Unrelated, IsDirectory: false, Name: not ['.', ..] }
-        && Confirms(path);
+        && _rules.Exists(rule => rule.IsNegated && rule.Expression.IsMatch(path));
 
-    /// <summary>A pattern with <c>!</c> names the path.</summary>
-    public bool Confirms(string path) => _rules.Exists(rule => rule.IsNegated && rule.Expression.IsMatch(path));
+    /// <summary>A pattern with <c>!</c> spells out the path. A wildcard also matches files that the author has never seen.</summary>
+    public bool Confirms(string path, bool isDirectory) =>
+        _rules.Exists(rule => rule is { IsNegated: true, HasWildcard: false } && rule.Matches(path, isDirectory));
+
+    /// <summary>
+    /// A pattern confirms all files in a directory only if it has no other purpose. In an allowlist, the first pattern for a directory
+    /// undoes its exclusion, so it takes a second one.
+    /// </summary>
+    public bool ConfirmsContents(string directory)
+    {
+        var matching = _rules.FindAll(rule => rule.Matches(directory, isDirectory: true));
+        var afterExclusion = matching.FindLastIndex(static rule => !rule.IsNegated) + 1;
+        return matching.Skip(afterExclusion).Count(static rule => !rule.HasWildcard) > (afterExclusion > 0 ? 1 : 0);
+    }
 
     /// <summary>
     /// For a file of a dependency, only a pattern that spells out its directory counts. The author's <c>src/</c> or <c>node_modules/</c>
@@ -63,7 +75,7 @@ public sealed class IgnoreFile
         isDirectory && ForeignBuilds.Contains(path) && !_rules.Exists(rule => rule.IsNegated && rule.Expression.IsMatch(path));
 
     private static bool Excludes(IEnumerable<Rule> rules, string path, bool isDirectory) =>
-        rules.LastOrDefault(rule => (isDirectory || !rule.IsForDirectories) && rule.Expression.IsMatch(path)) is { IsNegated: false };
+        rules.LastOrDefault(rule => rule.Matches(path, isDirectory)) is { IsNegated: false };
 
     private static Rule? Parse(string line)
     {
@@ -115,5 +127,13 @@ public sealed class IgnoreFile
         return expression.ToString();
     }
 
-    private sealed record Rule(string Pattern, Regex Expression, bool IsNegated, bool IsForDirectories);
+    [GeneratedRegex(@"\\.")]
+    private static partial Regex Escaped();
+
+    private sealed record Rule(string Pattern, Regex Expression, bool IsNegated, bool IsForDirectories)
+    {
+        public bool HasWildcard { get; } = Escaped().Replace(Pattern, "").AsSpan().ContainsAny('*', '?', '[');
+
+        public bool Matches(string path, bool isDirectory) => (isDirectory || !IsForDirectories) && Expression.IsMatch(path);
+    }
 }
