@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace MgrPlatform.Commands.Tests;
 
 public sealed class ArgumentBinderTests
@@ -15,6 +17,9 @@ public sealed class ArgumentBinderTests
         new("dismiss name=who,type=CephString name=yes-i-really-mean-it,type=CephString,req=false", "Dismiss", "rw"),
         new("reach name=from,type=CephIPAddr name=to,type=CephIPAddr", "Reach", "rw"),
         new("list name=format,type=CephChoices,strings=plain|json,req=false", "List", "r"),
+        new("drain name=host,type=CephString name=force,type=CephBool,req=false name=zap,type=CephBool,req=false", "Drain", "rw"),
+        new("drop name=what,type=CephString name=force,type=CephBool,req=false name=group,type=CephString,req=false", "Drop", "rw"),
+        new("down name=ids,type=CephString,n=N name=dead,type=CephBool,req=false", "Mark down", "rw"),
         new("pair name=both,type=CephInt,n=2", "Pair", "r"),
     ]).Table;
 
@@ -33,6 +38,10 @@ public sealed class ArgumentBinderTests
     [InlineData("fs snap add / --snap_name x", """{"prefix":"fs snap add","path":"/","snap_name":"x"}""")]
     [InlineData("weigh 1 --note hello", """{"prefix":"weigh","weight":1.0,"note":"hello"}""")]
     [InlineData("greet a,b c --times 2", """{"prefix":"greet","people":["a,b","c"],"times":2}""")]
+    [InlineData("down --dead 1 0", """{"prefix":"down","dead":true,"ids":["1","0"]}""")]
+    [InlineData("drain a --zap=false", """{"prefix":"drain","host":"a","zap":false}""")]
+    [InlineData("drop true --force x", """{"prefix":"drop","what":"true","force":true,"group":"x"}""")]
+    [InlineData("drop a --force=true false", """{"prefix":"drop","what":"a","force":true,"group":"false"}""")]
     [InlineData("pair 1 2", """{"prefix":"pair","both":[1,2]}""")]
     [InlineData("greet --people a,b", """{"prefix":"greet","people":["a","b"]}""")]
     [InlineData("dismiss x --yes-i-really-mean-it", """{"prefix":"dismiss","who":"x","yes-i-really-mean-it":"--yes-i-really-mean-it"}""")]
@@ -71,5 +80,33 @@ public sealed class ArgumentBinderTests
         Assert.False(binding.IsBound);
         Assert.Equal(error, binding.Error);
         Assert.Equal(-Errno.Invalid, binding.Failure.Code);
+    }
+
+    [Theory]
+    [InlineData("drain a --zap false", "'false' after --zap would go to the argument 'force'; write --zap=true or --zap=false")]
+    [InlineData("drain a --force 0", "'0' after --force would go to the argument 'zap'")]
+    [InlineData("drain --force False", "'False' after --force would go to the argument 'host'")]
+    [InlineData("drop a --force no", "'no' after --force would go to the argument 'group'")]
+    [InlineData("down 3 --dead 0", "'0' after --dead would go to the argument 'ids'")]
+    [InlineData("crash prune 1 --really false", "'false' is one argument too many; write --really=true or --really=false")]
+    [InlineData("drain a --force=", "there is no value after '--force='")]
+    [InlineData("fs snap add --snap-name= a b", "there is no value after '--snap-name='")]
+    [InlineData("fs snap add --snap-name a / b", "a word would replace the value of --snap-name")]
+    public void A_word_never_goes_to_an_argument_for_which_it_may_not_be_meant(string words, string error)
+    {
+        var binding = ArgumentBinder.Bind(Table, words.Split(' '));
+
+        Assert.False(binding.IsBound);
+        Assert.StartsWith(error, binding.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_named_argument_stays_named_in_descriptions_that_the_CLI_of_Pacific_can_read()
+    {
+        var descriptions = CommandDescriptions.Reply(Table);
+
+        Assert.DoesNotContain("positional", descriptions.OutputText, StringComparison.Ordinal);
+        var received = CommandDescriptions.FromJson(JsonElement.Parse(descriptions.Output.Span)).Table;
+        Assert.Equal(Table.Find("weigh")!.Signature.Declaration, received.Find("weigh")!.Signature.Declaration);
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Commands.Tests;
 
@@ -22,23 +23,34 @@ internal static class CephCli
         Assert.SkipUnless(isInstalled, $"needs {Python} and {Library}; install ceph-common");
     }
 
-    internal static async Task<JsonObject> BindAsync(JsonObject descriptions, JsonArray cases, [CallerFilePath] string here = "")
+    /// <summary>The parser is plain Python, so that of a release in a chroot also runs outside it.</summary>
+    internal static string RequireLibrary(CephRelease release)
     {
+        Require();
+        var library = CephInstallation.Of(release).Root + Library;
+        Assert.SkipUnless(File.Exists(library), $"needs {library}; run .ci/install ceph{(int)release}");
+        return library;
+    }
+
+    internal static async Task<JsonObject> BindAsync(
+        JsonObject descriptions, IEnumerable<string[]> lines, string library = Library, [CallerFilePath] string here = "")
+    {
+        var cases = new JsonArray([.. lines.Select(static words => new JsonArray([.. words.Select(static word => (JsonNode)word)]))]);
         var start = new ProcessStartInfo(Python)
         {
-            ArgumentList = { Path.Combine(Path.GetDirectoryName(here)!, "official_binding.py") },
+            ArgumentList = { "-B", Path.Combine(Path.GetDirectoryName(here)!, "official_binding.py") },
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
         using var process = Process.Start(start)!;
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(120));
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(8));
         try
         {
             var output = process.StandardOutput.ReadToEndAsync(limit.Token);
             var errors = process.StandardError.ReadToEndAsync(limit.Token);
-            await process.StandardInput.WriteAsync(
-                new JsonObject { ["descriptions"] = descriptions, ["cases"] = cases }.ToJsonString().AsMemory(), limit.Token);
+            var question = new JsonObject { ["library"] = library, ["descriptions"] = descriptions, ["cases"] = cases };
+            await process.StandardInput.WriteAsync(question.ToJsonString().AsMemory(), limit.Token);
             process.StandardInput.Close();
             var reply = await output;
             Assert.True(reply.Length > 0, await errors);

@@ -1,14 +1,14 @@
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Ceph;
+using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Commands.Tests;
 
-/// <summary>Ceph's CLI and mgrp parse the same arguments identically.</summary>
-/// <remarks>
-/// mgrp differs on purpose where Ceph's CLI has bugs: it exits with a traceback on <c>[::1]</c>, refuses an IPv4 address after <c>v2:</c>,
-/// every CephFragment and every character beyond ASCII, and keeps only the last value of <c>n=2</c>.
-/// </remarks>
+/// <summary>mgrp parses a line as Ceph's CLI does, except for the <see cref="DocumentedDifferences"/>.</summary>
 public sealed class CephCliBindingTests
 {
     private static readonly CommandTable AllTypes = CommandTable.Empty.With("test",
@@ -54,32 +54,48 @@ public sealed class CephCliBindingTests
         "t options x y z", "t options more", "t options more x", "t options --b 5", "t options --b x", "t options --c z x",
         "t options --nosuch", "t options --nosuch=5", "t option", "t opt x", "tt", "x", "t format --format json", "t format json",
         "t format x json", "injectargs --x", "T string x", "t  x", "t string -- x", "t string -x",
+        "t address 010.0.0.1", "t address 0x1.2.3.4", "t address fe80::1%1", "t address [::1]", "t address v1:10.0.0.1", "t string Zoë",
     ];
 
     [Fact]
     [Trait("tier", "slow")]
     public async Task Every_type_binds_as_in_the_ceph_CLI()
     {
-        CephCli.Require();
         var random = new WordCases(seed: 2026);
         var cases = ByHand.Select(words => words.Split(' '))
             .Concat(AllTypes.Entries.SelectMany(entry => Enumerable.Range(0, 8).SelectMany(_ => random.For(entry))));
+        var library = CephCli.RequireLibrary(CephRelease.Pacific);
 
-        await CompareAsync(AllTypes, [.. cases]);
+        AssertNone(await CompareAsync(AllTypes, CommandDescriptions.ToJson(AllTypes), [.. cases], library));
     }
 
     [Theory]
-    [Trait("matrix", "full")]
-    [InlineData("mon")]
-    [InlineData("mgr")]
-    public async Task Real_commands_bind_as_in_the_ceph_CLI(string daemon)
+    [Trait("tier", "gate")]
+    [InlineData(CephRelease.Pacific, "16.2.15")]
+    [InlineData(CephRelease.Tentacle, "20.2.4")]
+    public async Task Every_command_of_a_release_binds_as_in_its_CLI(CephRelease release, string version)
     {
-        CephCli.Require();
-        // Every sixth: Ceph's CLI needs a second for five lists among all of them.
-        var table = Real(daemon, every: 6);
-        var random = new WordCases(seed: 16);
+        var library = CephCli.RequireLibrary(release);
+        var random = new WordCases(int.Parse(Environment.GetEnvironmentVariable("MGRP_SEED") ?? "16", CultureInfo.InvariantCulture));
+        var targets = File.ReadLines(RepositoryFolder.File($"tests/assets/ceph-commands/{version}.tsv"))
+            .Select(static line => line.Split('\t'))
+            .GroupBy(static row => row[0] == "module" ? "cluster" : row[0], static row => $"{row[1]} {(row[3] == "-" ? "" : row[3])}");
+        List<string> differences = [];
+        foreach (var target in targets)
+        {
+            // Each CLI gets the descriptions that a monitor writes for the features that it advertises.
+            var declared = target.Distinct().Select(static signature => new CommandDeclaration(signature, "", "rw")).ToList();
+            JsonElement Describe(bool withPositional) => JsonElement.Parse(
+                JsonBytes.Write(json => CommandDescriptions.WriteVerbatim(json, declared, isFull: true, withPositional)).Span);
+            var theirs = JsonObject.Create(Describe(release != CephRelease.Pacific))!;
+            var (table, refusals) = CommandDescriptions.FromJson(Describe(Features.Client.HasFlag(Features.ServerQuincy)));
+            Assert.Empty(refusals);
 
-        await CompareAsync(table, [.. table.Entries.SelectMany(random.For)]);
+            var lines = table.Entries.SelectMany(entry => random.Systematic(entry.Signature).Concat(random.For(entry)));
+            differences.AddRange(await CompareAsync(table, theirs, [.. lines], library));
+        }
+
+        AssertNone(differences);
     }
 
     [Theory]
@@ -102,35 +118,37 @@ public sealed class CephCliBindingTests
             Assert.Equal(entry.Declaration.Signature, CommandSignature.Parse(entry.Declaration.Signature).Declaration));
     }
 
-    private static async Task CompareAsync(CommandTable table, List<string[]> cases)
-    {
-        var reply = await CephCli.BindAsync(
-            CommandDescriptions.ToJson(table),
-            [.. cases.Select(words => (JsonNode)new JsonArray([.. words.Select(word => (JsonNode)word)]))]);
+    private static void AssertNone(List<string> differences) =>
+        Assert.True(differences.Count == 0, $"{differences.Count} lines differ:\n{string.Join('\n', differences.Take(60))}");
 
-        Assert.Equal(table.Entries.Length, reply["count"]!.GetValue<int>());
+    private static async Task<List<string>> CompareAsync(CommandTable table, JsonObject descriptions, List<string[]> cases, string library)
+    {
+        var reply = await CephCli.BindAsync(descriptions, cases, library);
+
+        Assert.Equal(table.Entries.Length, (int)reply["count"]!);
+        var byFirstWord = table.Entries.GroupBy(static entry => entry.Signature.Words[0])
+            .ToDictionary(static group => group.Key, static group => new CommandTable(group));
         List<string> differences = [];
-        for (var i = 0; i < cases.Count; i++)
+        var bound = 0;
+        foreach (var (words, theirs) in cases.Zip(reply["answers"]!.AsArray()))
         {
-            var theirs = reply["answers"]![i]!;
-            var ours = ArgumentBinder.Bind(table, cases[i]);
-            if (theirs["crash"] is null && !JsonNode.DeepEquals(theirs["map"], ours.Command))
+            // Like 'mgrp ceph', look among the commands with the same first word.
+            var ours = ArgumentBinder.Bind(byFirstWord.GetValueOrDefault(words.FirstOrDefault(""), table), words);
+            bound += ours.IsBound ? 1 : 0;
+            if (!JsonNode.DeepEquals(theirs!["map"], ours.Command) && !DocumentedDifferences.Explain(words, theirs["map"], ours))
             {
                 differences.Add(
-                    $"{string.Join(' ', cases[i])}\n  official: {theirs["map"]?.ToJsonString()} {theirs["said"]}\n"
-                    + $"  ours:     {ours.Command?.ToJsonString()} {ours.Error}");
+                    $"{string.Join(' ', words)}\n  Ceph: {theirs["map"]?.ToJsonString()} {$"{theirs["said"]}".Split('\n')[0]}"
+                    + $"{theirs["crash"]}\n  mgrp: {ours.Command?.ToJsonString()} {ours.Error.Split("; usage")[0]}");
             }
         }
 
-        Assert.True(differences.Count == 0, $"{differences.Count} of {cases.Count} differ:\n{string.Join('\n', differences.Take(40))}");
+        TestContext.Current.TestOutputHelper!.WriteLine($"{table.Entries.Length} commands, {cases.Count} lines, {bound} accepted");
+        Assert.InRange(bound, cases.Count / 10, cases.Count * 9 / 10);
+        return differences;
     }
 
-    private static CommandTable Real(string daemon, int every = 1)
-    {
-        var some = Descriptions(daemon).EnumerateObject().Where((_, index) => index % every == 0);
-        return CommandDescriptions.FromJson(
-            JsonSerializer.SerializeToElement(some.ToDictionary(command => command.Name, command => command.Value))).Table;
-    }
+    private static CommandTable Real(string daemon) => CommandDescriptions.FromJson(Descriptions(daemon)).Table;
 
     private static JsonElement Descriptions(string daemon, [CallerFilePath] string here = "")
     {

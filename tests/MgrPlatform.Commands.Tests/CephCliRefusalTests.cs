@@ -28,9 +28,7 @@ public sealed class CephCliRefusalTests
             words.All(word => word.Length > 0 && !word.Contains('\'', StringComparison.Ordinal)))
             .Where(words => !ArgumentBinder.Bind(table, words).IsBound).ToArray();
 
-        var reply = await CephCli.BindAsync(
-            JsonNode.Parse(JsonSerializer.Serialize(some))!.AsObject(),
-            [.. refused.Select(words => (JsonNode)new JsonArray([.. words.Select(word => (JsonNode)word)]))]);
+        var reply = await CephCli.BindAsync(JsonNode.Parse(JsonSerializer.Serialize(some))!.AsObject(), refused);
 
         var compared = 0;
         List<string> differences = [];

@@ -19,6 +19,40 @@ internal sealed class WordCases(int seed)
         yield return Corrupted([.. Whole(entry.Signature)]);
     }
 
+    /// <summary>
+    /// Lines with missing and surplus words, and with each argument by name before and after the required ones. Each flag is also
+    /// followed by a value.
+    /// </summary>
+    internal IEnumerable<string[]> Systematic(CommandSignature signature)
+    {
+        string[] required = [.. signature.Arguments.Where(static argument => argument.IsRequired).Select(Value)];
+        string[] all = [.. signature.Arguments.Select(Value)];
+        string[] surplus = ["true", "0", "extra", "--force", "--nosuch"];
+        IEnumerable<string[]> endings =
+        [
+            .. Enumerable.Range(0, all.Length + 1).Select(count => all[..count]),
+            .. Enumerable.Range(0, required.Length).Select(at => (string[])[.. required[..at], .. required[(at + 1)..]]),
+            .. surplus.Select(word => (string[])[.. required, word]),
+            [.. all, "extra"],
+            .. from argument in signature.Arguments.Where(IsOwnOption)
+               from named in Spellings(argument)
+               from line in (string[][])[[.. required, .. named], [.. named, .. required]]
+               select line,
+        ];
+        return endings.Select(ending => (string[])[.. signature.Words, .. ending]);
+    }
+
+    // Both CLIs take --format out of the line before they look for the command.
+    private static bool IsOwnOption(ArgumentDeclaration argument) => argument.Name != "format";
+
+    private string[][] Spellings(ArgumentDeclaration argument) => argument is { Type: ArgumentType.Bool } or { IsChoiceFlag: true }
+        ?
+        [
+            [argument.Option], [argument.Option, "false"], [argument.Option, Pick("true", "True", "0", "1", "no")],
+            [argument.Option, "extra"], [$"{argument.Option}=false"], [$"{argument.Option}="],
+        ]
+        : [[argument.Option, Value(argument)], [$"{argument.Option}={Value(argument)}", Pick("false", "extra")], [argument.Option]];
+
     private List<string> Whole(CommandSignature signature)
     {
         List<string> words = [.. signature.Words];
@@ -34,7 +68,7 @@ internal sealed class WordCases(int seed)
             {
                 var value = Value(argument);
                 var name = "--" + (_random.Next(2) == 0 ? argument.Name.Replace('_', '-') : argument.Name);
-                switch (_random.Next(4))
+                switch (IsOwnOption(argument) ? _random.Next(4) : 3)
                 {
                     case 0 when value.Length > 0 && argument.Type != ArgumentType.Bool:
                         named.AddRange([name, value]);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Advice;
 using MgrPlatform.CephTool.Replies;
@@ -72,6 +73,12 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
                 : Refuse(table, typed, isUnknown: binding.Entry is null, CommandAdvice.None);
         }
 
+        if (isForCluster && MayHaveFilledNamedArgument(binding, descriptions.RootElement)
+            && await RefuseByManagerAsync(entry, typed, cancellationToken) is { } refusal)
+        {
+            return refusal;
+        }
+
         var reply = await SendAsync(target, command, entry, cancellationToken);
         if (!isForCluster || !CommandAdvisor.MayExplain(entry, reply))
         {
@@ -80,6 +87,28 @@ internal sealed class CommandExchange(ICluster cluster, string? format, ReadOnly
 
         var advisor = new CommandAdvisor(Arguments, CommandDescriptions.FromJson(descriptions.RootElement).Table);
         return reply with { Status = (await advisor.ForFailureAsync(cluster, cancellationToken)).After(reply.Status) };
+    }
+
+    /// <summary>The modules of an mgrp manager can have named arguments, even if the monitors cannot describe them.</summary>
+    private bool MayHaveFilledNamedArgument(CommandBinding binding, JsonElement descriptions) =>
+        !cluster.DescribesNamedArguments && binding.HasOptionalByPosition && binding.Entry!.Flags.HasFlag(CommandFlags.Manager)
+        && CommandDescriptions.FromJson(descriptions, "module").Table.Find("module ls") is not null;
+
+    /// <returns>Null unless the manager's own description of the command refuses the words, or cannot be read.</returns>
+    private async Task<CommandResult?> RefuseByManagerAsync(
+        CommandEntry entry, ImmutableArray<string> words, CancellationToken cancellationToken)
+    {
+        var described = await TargetDescriptions.RequestAsync(cluster, TargetedCommand.Manager, cancellationToken);
+        if (!described.IsSuccess)
+        {
+            return described with { Status = $"problem getting command descriptions from the manager: {described.Status}" };
+        }
+
+        using var descriptions = TargetDescriptions.Parse(described);
+        var table = CommandDescriptions.FromJson(descriptions.RootElement, words[0]).Table;
+        return table.Find(entry.Prefix) is null || ArgumentBinder.Bind(table, words).IsBound
+            ? null
+            : Refuse(table, words, isUnknown: false, CommandAdvice.None);
     }
 
     private async Task<CommandResult> HandleUnknownAsync(

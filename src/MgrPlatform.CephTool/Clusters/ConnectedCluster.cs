@@ -57,6 +57,8 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
 
     public bool IsReefOrNewer => client.Monitors.Maps.MonMap is { MinMonRelease: >= Release.Reef };
 
+    public bool DescribesNamedArguments => client.Monitors.Maps.MonMap is { DescribesNamedArguments: true };
+
     public string Fsid => $"{client.Monitors.Maps.MonMap?.Fsid}";
 
     public async Task<CommandResult> SendAsync(

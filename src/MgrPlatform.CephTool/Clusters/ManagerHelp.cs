@@ -22,7 +22,7 @@ internal static class ManagerHelp
         try
         {
             var described = await TargetDescriptions.GetTableAsync(cluster, TargetedCommand.Manager, limit.Token);
-            return new CommandTable(described.Entries.Where(static entry => !entry.Declaration.ArgumentHelp.IsEmpty)).Or(table);
+            return new CommandTable(described.Entries.Where(KnowsMore)).Or(table);
         }
         catch (Exception error) when (error is CommandLineException or OperationCanceledException)
         {
@@ -30,4 +30,8 @@ internal static class ManagerHelp
             return table;
         }
     }
+
+    /// <summary>The monitors of Ceph 16.2 also cannot mark an argument as named.</summary>
+    private static bool KnowsMore(CommandEntry entry) =>
+        !entry.Declaration.ArgumentHelp.IsEmpty || entry.Signature.Arguments.Any(static argument => !argument.IsPositional);
 }

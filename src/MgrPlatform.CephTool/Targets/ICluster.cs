@@ -9,6 +9,9 @@ internal interface ICluster : IAsyncDisposable
     /// <summary>Whether all monitors run 18.2 or later, where Ceph's CLI formats usage text differently.</summary>
     bool IsReefOrNewer { get; }
 
+    /// <summary>False for Ceph's monitors before 17, in whose descriptions every argument is positional.</summary>
+    bool DescribesNamedArguments { get; }
+
     string Fsid { get; }
 
     /// <param name="target">A target as described in <see cref="TargetedCommand"/>.</param>

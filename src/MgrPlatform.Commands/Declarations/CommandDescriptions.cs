@@ -15,6 +15,9 @@ public static class CommandDescriptions
     /// <summary>The key in a manager's metadata that identifies the command table that mgrp monitors have from it.</summary>
     public const string VersionKey = "mgrp_commands_version";
 
+    /// <summary>Lists a command's named arguments for mgrp's clients. Ceph's CLI of any release ignores this member.</summary>
+    private const string NamedMember = "named_args";
+
     private const int MaximumCommands = 20_000;
 
     private static readonly ConditionalWeakTable<CommandTable, CommandResult> Replies = [];
@@ -27,7 +30,9 @@ public static class CommandDescriptions
     /// its monitors.
     /// </summary>
     /// <param name="isFull">Includes the service, permission and flags, which the descriptions of <c>tell</c> commands omit.</param>
-    public static void WriteVerbatim(Utf8JsonWriter json, IEnumerable<CommandDeclaration> commands, bool isFull)
+    /// <param name="withPositional">Writes the field <c>positional</c>, on which the CLI of 16.2 fails.</param>
+    public static void WriteVerbatim(
+        Utf8JsonWriter json, IEnumerable<CommandDeclaration> commands, bool isFull, bool withPositional = false)
     {
         json.WriteStartObject();
         var number = 0;
@@ -35,15 +40,19 @@ public static class CommandDescriptions
         {
             json.WriteStartObject(Key(number++));
             json.WriteStartArray("sig");
-            var parts = command.Parts.ToLookup(static part => part.Contains('=', StringComparison.Ordinal));
-            foreach (var word in parts[false])
+            foreach (var word in command.Parts.Where(static part => !part.Contains('=', StringComparison.Ordinal)))
             {
                 json.WriteStringValue(word);
             }
 
-            foreach (var argument in parts[true])
+            var followsMarker = false;
+            foreach (var part in command.Signature.Split(' '))
             {
-                WriteFields(json, argument);
+                followsMarker |= part == "--";
+                if (part.Contains('=', StringComparison.Ordinal))
+                {
+                    WriteFields(json, part, followsMarker, withPositional);
+                }
             }
 
             json.WriteEndArray();
@@ -61,10 +70,11 @@ public static class CommandDescriptions
         json.WriteEndObject();
     }
 
-    /// <param name="forReef">
-    /// Also writes the field <c>positional</c>. It must be left out for the CLI of 16.2, which fails on unknown fields.
+    /// <param name="withPositional">
+    /// Marks named arguments with Ceph's field <c>positional</c>. The CLI of 16.2 fails on that field, so by default they are listed in
+    /// a member of the command.
     /// </param>
-    public static JsonObject ToJson(CommandTable table, bool forReef = false)
+    public static JsonObject ToJson(CommandTable table, bool withPositional = false)
     {
         var commands = new JsonObject();
         var number = 0;
@@ -73,7 +83,7 @@ public static class CommandDescriptions
             var signature = new JsonArray([.. entry.Signature.Words.Select(static word => (JsonNode)word)]);
             foreach (var argument in entry.Signature.Arguments)
             {
-                signature.Add((JsonNode)ToJson(argument, forReef));
+                signature.Add((JsonNode)ToJson(argument, withPositional));
             }
 
             var command = new JsonObject
@@ -87,6 +97,12 @@ public static class CommandDescriptions
             if (!entry.Declaration.ArgumentHelp.IsEmpty)
             {
                 command[ArgumentHelp.Member] = ArgumentHelp.ToJson(entry.Declaration.ArgumentHelp);
+            }
+
+            if (!withPositional && entry.Signature.Arguments.Any(static argument => !argument.IsPositional))
+            {
+                var named = entry.Signature.Arguments.Where(static argument => !argument.IsPositional);
+                command[NamedMember] = new JsonArray([.. named.Select(static argument => (JsonNode)argument.Name)]);
             }
 
             commands[Key(number++)] = command;
@@ -131,7 +147,7 @@ public static class CommandDescriptions
 
     private static string Key(int number) => string.Create(CultureInfo.InvariantCulture, $"cmd{number:000}");
 
-    private static void WriteFields(Utf8JsonWriter json, string argument)
+    private static void WriteFields(Utf8JsonWriter json, string argument, bool followsMarker, bool withPositional)
     {
         var fields = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var field in argument.Split(',', StringSplitOptions.RemoveEmptyEntries))
@@ -140,17 +156,33 @@ public static class CommandDescriptions
             fields[pair[0]] = pair.ElementAtOrDefault(1) ?? "";
         }
 
-        fields.Remove("positional"); // The CLI of 16.2 fails on this field.
+        var isNamed = (fields.Remove("positional", out var positional) && IsFalse(positional)) || followsMarker;
+
+        // Ceph's CLI fails at every command unless each named argument has the boolean false in 'req'.
+        var isMarked = withPositional && isNamed;
+        if (isMarked)
+        {
+            fields.Remove("req");
+        }
+
         json.WriteStartObject();
         foreach (var (name, value) in fields)
         {
             json.WriteString(name, value);
         }
 
+        if (isMarked)
+        {
+            json.WriteBoolean("req", false);
+            json.WriteBoolean("positional", false);
+        }
+
         json.WriteEndObject();
+
+        static bool IsFalse(string text) => bool.TryParse(text, out var flag) && !flag;
     }
 
-    private static JsonObject ToJson(ArgumentDeclaration argument, bool forReef)
+    private static JsonObject ToJson(ArgumentDeclaration argument, bool withPositional)
     {
         var json = new JsonObject { ["name"] = argument.Name, ["type"] = ArgumentTypeNames.Name(argument.Type) };
         if (!argument.IsRequired)
@@ -178,7 +210,7 @@ public static class CommandDescriptions
             json["goodchars"] = characters.Pattern;
         }
 
-        if (forReef && !argument.IsPositional)
+        if (withPositional && !argument.IsPositional)
         {
             json["positional"] = false;
         }
@@ -194,6 +226,10 @@ public static class CommandDescriptions
     private static bool BeginsWith(JsonElement command, string word) =>
         command.ValueKind == JsonValueKind.Object && command.TryGetProperty("sig", out var parts) && parts.ValueKind == JsonValueKind.Array
         && parts.GetArrayLength() > 0 && parts[0].ValueKind == JsonValueKind.String && parts[0].ValueEquals(word);
+
+    private static bool IsListedAsNamed(JsonElement command, string argument) =>
+        command.TryGetProperty(NamedMember, out var names) && names.ValueKind == JsonValueKind.Array
+        && names.EnumerateArray().Any(name => name.ValueKind == JsonValueKind.String && name.ValueEquals(argument));
 
     private static bool TryRead(JsonElement command, out CommandEntry? entry, out string error)
     {
@@ -224,7 +260,7 @@ public static class CommandDescriptions
             }
             else
             {
-                arguments.Add(argument!);
+                arguments.Add(IsListedAsNamed(command, argument!.Name) ? argument with { IsPositional = false } : argument);
             }
         }
 

@@ -14,8 +14,10 @@ public static class AddressText
     {
         var version = Versions.FirstOrDefault(version => word.StartsWith(version, StringComparison.Ordinal)) ?? "";
         var (address, port) = Split(word[version.Length..]);
+
+        // Unlike Ceph, .NET also reads short, octal and hexadecimal IPv4 addresses, and the zone of an IPv6 address.
         var isAddress = IPAddress.TryParse(address, out var parsed)
-            && (parsed.AddressFamily == AddressFamily.InterNetworkV6 || address.Count('.') == 3);
+            && (parsed.AddressFamily == AddressFamily.InterNetworkV6 ? !address.AsSpan().ContainsAny('%', '[') : $"{parsed}" == address);
         var isPort = port.Length == 0
             || (port[0] == ':' && ushort.TryParse(port.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out _));
         return isAddress && isPort ? "" : $"'{word}' is not an IP address; write 10.0.0.1, 10.0.0.1:6800 or [fe80::1]:6800";

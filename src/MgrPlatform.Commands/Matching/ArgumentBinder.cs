@@ -45,7 +45,7 @@ public static class ArgumentBinder
             var match = new SignatureMatcher(words, entry.Signature).Run();
             if (match.Outcome == MatchOutcome.Fits)
             {
-                return new CommandBinding(entry, match.Command, "");
+                return new CommandBinding(entry, match.Command, "") { HasOptionalByPosition = match.HasOptionalByPosition };
             }
 
             if (match.Outcome == MatchOutcome.OtherWords)

@@ -10,6 +10,9 @@ public sealed record CommandBinding(CommandEntry? Entry, JsonObject? Command, st
 {
     public bool IsBound => Command is not null;
 
+    /// <summary>Whether an optional argument has taken a word without its name.</summary>
+    public bool HasOptionalByPosition { get; init; }
+
     /// <summary>The error as a command result.</summary>
     public CommandResult Failure => CommandResult.Failure(Errno.Invalid, Error);
 

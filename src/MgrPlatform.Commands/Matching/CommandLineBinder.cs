@@ -68,7 +68,9 @@ public static class CommandLineBinder
 
     private static JsonObject Match(CommandSignature signature, List<string> words)
     {
-        var typed = new CommandSignature(signature.Words, [.. signature.Arguments.Select(AsTyped)]);
+        // A named argument ends the positional ones, so a flag that is declared among them must move to the end.
+        var arguments = signature.Arguments.Select(AsTyped).OrderBy(static argument => !argument.IsPositional);
+        var typed = new CommandSignature(signature.Words, [.. arguments]);
         var match = new SignatureMatcher(words, typed).Run();
         return match.Outcome == MatchOutcome.Fits ? match.Command! : throw Invalid($"{match.Error}; usage: {typed.Usage}");
 

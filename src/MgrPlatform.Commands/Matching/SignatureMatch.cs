@@ -21,5 +21,8 @@ internal sealed record SignatureMatch(MatchOutcome Outcome, JsonObject? Command,
     /// <summary>What Ceph's CLI prints before the error: why a leftover token did not match an argument.</summary>
     internal string CephCliRemark { get; init; } = "";
 
+    /// <inheritdoc cref="CommandBinding.HasOptionalByPosition"/>
+    internal bool HasOptionalByPosition { get; init; }
+
     internal static SignatureMatch Fail(MatchOutcome outcome, string error) => new(outcome, null, error);
 }

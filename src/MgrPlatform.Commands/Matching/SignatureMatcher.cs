@@ -3,7 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Matches arguments against one signature, in the order and with the tolerance of Ceph's CLI.</summary>
+/// <summary>
+/// Matches arguments against one signature, as Ceph's CLI does. It also refuses the lines in which that CLI gives a word to an argument
+/// that was probably not meant; docs/operators/cli.md lists them.
+/// </summary>
 /// <remarks>An instance holds the state of one match, so it can be run only once.</remarks>
 internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, CommandSignature signature)
 {
@@ -12,6 +15,9 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
     [
         "--yes-i-really-mean-it", "--yes-i-really-really-mean-it", "--yes-i-really-really-mean-it-not-faking", "--force",
     ];
+
+    // After a flag, these may be meant as its value. Unlike 'true' and 'false', they are also ordinary values, such as an OSD's ID.
+    private static readonly string[] SwitchWords = ["0", "1", "yes", "no", "on", "off"];
 
     private readonly LinkedList<string> _words = new(words);
     private readonly Dictionary<string, ArgumentDeclaration> _byName =
@@ -22,6 +28,10 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
     private string _notTaken = "";
     private string _cephCliRemark = "";
     private int _matched;
+    private bool _hasOptionalByPosition;
+
+    /// <summary>The flag without a value that comes directly before the next word.</summary>
+    private ArgumentDeclaration? _bareFlag;
 
     internal SignatureMatch Run()
     {
@@ -48,16 +58,11 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
 
         if (_words.First is { } rest)
         {
-            var reason = _notTaken.Length > 0 ? _notTaken : $"'{rest.Value}' is one argument too many";
             var unused = string.Join(", ", _words.Select(static word => $"'{word}'"));
-            return SignatureMatch.Fail(MatchOutcome.Wrong, reason) with
-            {
-                CephCliError = $"unused arguments: [{unused}]",
-                CephCliRemark = _cephCliRemark,
-            };
+            return Surplus(rest.Value, $"unused arguments: [{unused}]") with { CephCliRemark = _cephCliRemark };
         }
 
-        return new SignatureMatch(MatchOutcome.Fits, _command, "");
+        return new SignatureMatch(MatchOutcome.Fits, _command, "") { HasOptionalByPosition = _hasOptionalByPosition };
     }
 
     private SignatureMatch? TakeLiteral(string literal, bool isFirst)
@@ -91,6 +96,7 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
             }
 
             _matched++;
+            _bareFlag = null;
             _command["prefix"] = _command["prefix"] is { } begun ? $"{begun.GetValue<string>()} {literal}" : literal;
             return null;
         }
@@ -126,8 +132,7 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
 
             if (!argument.IsPositional)
             {
-                _words.AddFirst(word);
-                return null;
+                return Surplus(word, $"Unexpected argument '{word}'");
             }
 
             if (!WordValues.TryRead(argument, word, byName: false, partial: false, out var values, out var error))
@@ -146,12 +151,50 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
                 return null;
             }
 
+            if (FindAmbiguity(argument, word) is { } ambiguity)
+            {
+                return SignatureMatch.Fail(MatchOutcome.Wrong, ambiguity);
+            }
+
             _notTaken = _cephCliRemark = "";
+            _bareFlag = null;
+            _hasOptionalByPosition |= !argument.IsRequired;
             Store(argument, values);
         }
 
         return null;
     }
+
+    /// <returns>Why an argument must not take this word by position, although it is a valid value; or null.</returns>
+    private string? FindAmbiguity(ArgumentDeclaration argument, string word)
+    {
+        if (argument == _bareFlag)
+        {
+            return null;
+        }
+
+        var isNeeded = argument is { IsRequired: true, Type: not ArgumentType.Bool } && !IsGiven(argument);
+        if (_bareFlag is { } flag && (IsTrueOrFalse(word) || (!isNeeded && SwitchWords.Contains(word, StringComparer.OrdinalIgnoreCase))))
+        {
+            return $"'{word}' after {flag.Option} would go to the argument '{argument.Name}'; {FlagAdvice(flag)}, "
+                + $"or put {flag.Option} after '{word}'";
+        }
+
+        // The values are not repeated, because they may be secret.
+        var replaces = !argument.IsRepeated && _seen[argument] == 0 && _command.ContainsKey(argument.Name);
+        return replaces ? $"a word would replace the value of {argument.Option}; put the options after the positional arguments" : null;
+    }
+
+    private SignatureMatch Surplus(string word, string cephCliError)
+    {
+        var advice = _bareFlag is { } flag && IsTrueOrFalse(word) ? $"; {FlagAdvice(flag)}" : "";
+        var reason = _notTaken.Length > 0 && advice.Length == 0 ? _notTaken : $"'{word}' is one argument too many";
+        return SignatureMatch.Fail(MatchOutcome.Wrong, reason + advice) with { CephCliError = cephCliError + advice };
+    }
+
+    private static bool IsTrueOrFalse(string word) => bool.TryParse(word, out _);
+
+    private static string FlagAdvice(ArgumentDeclaration flag) => $"write {flag.Option}=true or {flag.Option}=false";
 
     private bool IsGiven(ArgumentDeclaration argument) =>
         _command[argument.Name] is { } value && (value is not JsonArray list || list.Count >= argument.Count);
@@ -162,10 +205,11 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
         failure = null;
         ArgumentDeclaration? argument;
         string value;
+        var isBareFlag = false;
         if (Confirmations.Contains(word)
-            && !_byName.Values.Any(a => a.Type == ArgumentType.Bool && $"--{a.Name.Replace('_', '-')}" == word))
+            && _byName.Values.Any(a => a.Type != ArgumentType.Bool && a.Name.Contains('-', StringComparison.Ordinal) && a.Option == word))
         {
-            return false; // The confirmation is a positional value here, even if an argument has the same name.
+            return false; // Ceph's CLI never finds a name with hyphens, so such an argument takes the confirmation as its value.
         }
 
         if (NameAndValue().Match(word) is { Success: true } both)
@@ -180,8 +224,16 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
             && _byName.TryGetValue(name.Groups[1].Value.Replace('-', '_'), out argument)
             && (argument.Type == ArgumentType.Bool || _words.First is not null))
         {
+            if (name.Length < word.Length)
+            {
+                // An empty shell variable must not turn a flag on, or make the next word the value.
+                failure = SignatureMatch.Fail(MatchOutcome.Wrong, $"there is no value after '{name.Value}='");
+                return true;
+            }
+
             value = "true";
-            if (argument.Type != ArgumentType.Bool)
+            isBareFlag = argument.Type == ArgumentType.Bool;
+            if (!isBareFlag)
             {
                 TryNext(out value);
             }
@@ -191,13 +243,15 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
             return false;
         }
 
+        _bareFlag = isBareFlag ? argument : null;
         if (WordValues.TryRead(argument, value, byName: true, partial: false, out var values, out var error))
         {
             Store(argument, values);
         }
         else
         {
-            failure = SignatureMatch.Fail(MatchOutcome.Wrong, $"{error} (argument '{argument.Name}')");
+            failure = SignatureMatch.Fail(MatchOutcome.Wrong, $"{error} (argument '{argument.Name}')")
+                with { CephCliError = CephCliRefusal.Wrong(argument, value) };
         }
 
         return true;

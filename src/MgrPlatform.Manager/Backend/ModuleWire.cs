@@ -7,6 +7,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Modules.Data.Options;
 using MgrPlatform.Wire.Maps.Mgr;
+using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Backend;
@@ -24,17 +25,11 @@ internal static partial class ModuleWire
             report.Reason,
             Converted.GetValue(ImmutableCollectionsMarshal.AsArray(report.Options)!, Options)))];
 
-    /// <param name="monitors">
-    /// The release of the oldest monitor. Those before 17 hand the declarations on to tools that fail on a field which they do not know, at
-    /// every command; such a tool gives an argument by name and by position alike.
-    /// </param>
-    public static IReadOnlyList<MonCommand> Commands(CommandTable table, Release monitors) =>
+    public static IReadOnlyList<MonCommand> Commands(CommandTable table, MonMap monitors) =>
     [
         .. table.Entries
             .Where(static entry => entry.Prefix != CommandDescriptions.Prefix) // Each daemon handles this one itself.
-            .Select(static entry => entry.Declaration.ToManagerCommand())
-            .Select(command =>
-                monitors < Release.Quincy ? command with { Signature = Positional().Replace(command.Signature, "") } : command),
+            .Select(entry => entry.Declaration.ToManagerCommand() with { Signature = Signature(entry, monitors) }),
     ];
 
     public static IReadOnlyList<KeyValuePair<string, EntityAddressVector>> Clients(ImmutableArray<ModuleClient> clients)
@@ -50,6 +45,22 @@ internal static partial class ModuleWire
         }
 
         return known;
+    }
+
+    /// <summary>One argument that Ceph's CLI cannot parse makes it fail at every command.</summary>
+    private static string Signature(CommandEntry entry, MonMap monitors)
+    {
+        if (!monitors.DescribesNamedArguments)
+        {
+            // These monitors would pass the field on to the CLI of 16.2, which does not know it. 'mgrp ceph' asks the manager instead.
+            return Positional().Replace(entry.Declaration.Signature, "");
+        }
+
+        // The later CLIs assert that a named argument is optional. The manager still refuses a command that lacks it.
+        var arguments = entry.Signature.Arguments;
+        return arguments.Any(static argument => argument is { IsPositional: false, IsRequired: true })
+            ? $"{entry.Prefix} {string.Join(' ', arguments.Select(static it => it.IsPositional ? it : it with { IsRequired = false }))}"
+            : entry.Declaration.Signature;
     }
 
     /// <summary>Matches the field, and the marker that applies it to all later arguments.</summary>

@@ -27,8 +27,8 @@ public sealed partial class ManagerDaemon
 
         if (_readyEpoch.IsHeld && input is RoleInput.Tick)
         {
-            var release = _monitors.Maps.MonMap!.MinMonRelease;
-            _readyEpoch.Check(_modulesSettled.IsCompleted && _machine.HasPublished(ModuleWire.Commands(term.Commands, release)));
+            var monMap = _monitors.Maps.MonMap!;
+            _readyEpoch.Check(_modulesSettled.IsCompleted && _machine.HasPublished(ModuleWire.Commands(term.Commands, monMap)));
         }
 
         _readyEpoch.Follow(_machine.MapEpoch);

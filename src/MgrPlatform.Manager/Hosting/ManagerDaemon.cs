@@ -267,7 +267,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         // Several threads call this, and an older table must not overtake a newer one.
         lock (_postingCommands)
         {
-            Post(new RoleInput.CommandsChanged(ModuleWire.Commands(term.Commands, _monitors.Maps.MonMap!.MinMonRelease)));
+            Post(new RoleInput.CommandsChanged(ModuleWire.Commands(term.Commands, _monitors.Maps.MonMap!)));
         }
     }
 

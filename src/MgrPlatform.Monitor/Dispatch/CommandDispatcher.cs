@@ -9,6 +9,7 @@ using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Services.Monmap;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mon;
 
@@ -260,7 +261,8 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         isTell
             ? CommandCatalog.MonitorTell.Declarations
             : monitor.Service<MgrService>().ManagerCommands.Select(CommandDeclaration.From).Concat(Offered()),
-        isFull: !isTell));
+        isFull: !isTell,
+        withPositional: call.Session.Features.HasFlag(Features.ServerQuincy)));
 
     private IEnumerable<CommandDeclaration> Offered()
     {

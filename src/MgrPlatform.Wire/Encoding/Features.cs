@@ -66,7 +66,9 @@ public enum Features : ulong
 
     /// <summary>
     /// What mgrp advertises when it follows the OSD map. A cluster with an MSR rule admits no client without that feature. Without
-    /// <see cref="ServerTentacle"/>, pools lack their non-primary shards, which define the order of a <c>pg_temp</c>.
+    /// <see cref="ServerTentacle"/>, pools lack their non-primary shards, which define the order of a <c>pg_temp</c>. Without
+    /// <see cref="ServerQuincy"/>, the monitors describe named arguments as positional. That bit also selects an encoding of CRUSH rules,
+    /// but Ceph masks it out before it encodes an OSD map for a peer.
     /// </summary>
-    Client = Default | CrushMsr | ServerTentacle,
+    Client = Default | CrushMsr | ServerQuincy | ServerTentacle,
 }

@@ -215,6 +215,26 @@ public sealed class ClusterCommandTests : IAsyncDisposable
         Assert.EndsWith(end, Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("m rm a b", true, Errno.Invalid)]
+    [InlineData("m rm a b", false, Errno.TimedOut)]
+    [InlineData("m rm a --group b", true, 0)]
+    public async Task The_manager_decides_which_arguments_are_named_if_the_monitors_cannot(string line, bool replies, int code)
+    {
+        const string Sig = """["m", "rm", {"name": "a", "type": "CephString"}, {"name": "group", "type": "CephString", "req": false}]""";
+        _cluster.Replies["""{"prefix":"get_command_descriptions"}"""] =
+            CommandResult.Success($$"""{"cmd000": {"sig": {{Sig}}, "flags": 8}, "cmd001": {"sig": ["module", "ls"], "flags": 8} }""");
+        _cluster.ManagerReply = replies
+            ? CommandResult.Success($$"""{"cmd000": {"sig": {{Sig}}, "named_args": ["group"]} }""")
+            : CommandResult.Failure(Errno.TimedOut, "no manager");
+
+        Assert.Equal(code, await RunAsync(line.Split(' ')));
+
+        // The second request is either the command or the question about it.
+        Assert.Equal(2, _cluster.Sent.Count);
+        Assert.Equal(code == 0, _cluster.Sent[1].Contains("m rm", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_monitor_is_pinged()
     {
@@ -256,6 +276,8 @@ public sealed class ClusterCommandTests : IAsyncDisposable
         public CommandResult? ManagerReply { get; set; }
 
         public bool IsReefOrNewer { get; init; }
+
+        public bool DescribesNamedArguments => IsReefOrNewer;
 
         public string Fsid => "scripted";
 

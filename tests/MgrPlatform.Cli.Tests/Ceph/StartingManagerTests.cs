@@ -56,6 +56,8 @@ public sealed class StartingManagerTests
     {
         public bool IsReefOrNewer => false;
 
+        public bool DescribesNamedArguments => false;
+
         public string Fsid { get; } = $"{Guid.NewGuid()}";
 
         public Task<CommandResult> SendAsync(

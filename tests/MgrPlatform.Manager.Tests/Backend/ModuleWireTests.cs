@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
+using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Tests.Backend;
@@ -22,9 +23,27 @@ public sealed class ModuleWireTests
                 "orch ls name=service,type=CephString,req=false name=format,req=false,strings=plain|json,type=CephChoices",
                 "orch ps name=host,type=CephString name=refresh,type=CephBool,req=false",
             ],
-            ModuleWire.Commands(Table, Release.Pacific).Select(static command => command.Signature));
-        Assert.Equal(
-            Table.Entries.Select(static entry => entry.Declaration.Signature),
-            ModuleWire.Commands(Table, Release.Quincy).Select(static command => command.Signature));
+            Signatures(Table, Monitors(Release.Pacific)));
     }
+
+    [Theory]
+    [InlineData(Release.Quincy, MonFeatures.None)]
+    [InlineData(Release.Pacific, MonFeatures.MgrpFormat2)]
+    public void Monitors_that_adapt_the_field_to_each_client_get_it(Release release, MonFeatures features) =>
+        Assert.Equal(Table.Entries.Select(static entry => entry.Declaration.Signature), Signatures(Table, Monitors(release, features)));
+
+    [Fact]
+    public void A_named_argument_is_published_as_optional_because_Cephs_CLI_asserts_that()
+    {
+        var table = CommandTable.Empty.With("m", [new("m rm name=a,type=CephString -- name=b,type=CephInt", "", "rw")]).Table;
+
+        Assert.Equal(
+            ["m rm name=a,type=CephString name=b,type=CephInt,req=false,positional=false"], Signatures(table, Monitors(Release.Tentacle)));
+    }
+
+    private static MonMap Monitors(Release release, MonFeatures features = MonFeatures.None) =>
+        new() { MinMonRelease = release, PersistentFeatures = features };
+
+    private static IEnumerable<string> Signatures(CommandTable table, MonMap monitors) =>
+        ModuleWire.Commands(table, monitors).Select(static command => command.Signature);
 }

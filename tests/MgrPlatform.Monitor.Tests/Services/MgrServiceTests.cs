@@ -80,13 +80,16 @@ public sealed class MgrServiceTests
             First,
             isAvailable: true,
             commands: [new MonCommand(
-                "fs status name=fs,type=CephString,req=false", "show", "mgr", "r", MonCommand.Everywhere, MonCommandFlags.None)]);
+                "fs status -- name=fs,type=CephString,req=false", "show", "mgr", "r", MonCommand.Everywhere, MonCommandFlags.None)]);
 
         Assert.True(cluster.Leader.Service<MgrService>().Map.Available);
         cluster.Until(() => cluster.Monitors["c"].Context.IsReadable && cluster.Monitors["c"].Service<MgrService>().Map.Available);
         Assert.Contains(
             """{"sig":["fs","status",{"name":"fs","req":"false","type":"CephString"}],"help":"show","module":"mgr","perm":"r","flags":8}""",
             cluster.Connect("c").Run("get_command_descriptions").Output, StringComparison.Ordinal);
+        Assert.Contains(
+            """{"name":"fs","type":"CephString","req":false,"positional":false}""",
+            cluster.Connect("c", features: Features.Reef).Run("get_command_descriptions").Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -66,7 +66,7 @@ internal sealed class ModuleCommands(
     private CommandResult DescribeForModules(CommandCaller caller)
     {
         var table = CommandCatalog.Manager.Table.Or(commands.Table);
-        var described = CommandDescriptions.ToJson(table);
+        var described = CommandDescriptions.ToJson(table, withPositional: true);
         foreach (var (entry, description) in table.Entries.Zip(described))
         {
             var hasManifest = modules.Find(entry.Module)?.HasManifest ?? false;

@@ -37,6 +37,9 @@ public sealed record MonMap : IWireType<MonMap>
 
     public Release MinMonRelease { get; init; } = Release.Pacific;
 
+    /// <summary>Whether the monitors can describe an argument as named. Ceph's monitors can do so from 17 on.</summary>
+    public bool DescribesNamedArguments => MinMonRelease >= Release.Quincy || PersistentFeatures.HasFlag(MonFeatures.MgrpFormat2);
+
     public IReadOnlyList<uint> RemovedRanks { get; init; } = [];
 
     /// <summary>1 classic, 2 disallow, 3 connectivity.</summary>
