@@ -61,7 +61,7 @@ public static class CephCommand
         }
 
         arguments = arguments.WithFormatFor(isTerminal: !Console.IsOutputRedirected);
-        _ = ReplyFormat.Parse(arguments.Format); // Report an invalid format before connecting to the cluster.
+        _ = arguments.ReplyFormat; // Report an invalid format before connecting to the cluster.
         var choice = ClusterChoice.Make(arguments, Console.Error);
         if (choice.Connection is { } connection)
         {
@@ -92,7 +92,7 @@ public static class CephCommand
             throw new CommandLineException("ceph: the cluster log is not available on an admin socket; use -c with a ceph.conf");
         }
 
-        var format = ReplyFormat.Parse(arguments.Format);
+        var format = arguments.ReplyFormat;
         var commands = await connection.DescribeAsync(cancellationToken);
         if (arguments.Help)
         {

@@ -51,31 +51,33 @@ public sealed record ClusterDirectory(string FullPath)
     }
 
     /// <summary>
-    /// Returns the nearest <c>.mgrp</c> directory and the <c>module dev</c> clusters that were started in this directory. The former
-    /// comes first, unless it is stopped.
+    /// Returns the nearest <c>.mgrp</c> directory, and the <c>module dev</c> clusters that were started in the working directory or a
+    /// parent. The nearer one comes first. In the same directory, <c>.mgrp</c> comes first unless it is stopped. An unused one comes last.
     /// </summary>
     public static List<ClusterDirectory> FindAll(string workingDirectory)
     {
-        var found = DirectoryPointers.ModuleDev.Follow(workingDirectory).ConvertAll(static path => new ClusterDirectory(path));
-        if (FindNearest(workingDirectory) is { } nearest)
+        List<ClusterDirectory> found = [];
+        ClusterDirectory? nearest = null;
+        foreach (var folder in SelfAndParents(workingDirectory))
         {
-            found.Insert(nearest.HasSocket ? 0 : found.Count, nearest);
+            var here = DirectoryPointers.ModuleDev.Follow(folder).ConvertAll(static path => new ClusterDirectory(path));
+            if (nearest is null && Path.Combine(folder, DefaultName) is var candidate && Directory.Exists(candidate))
+            {
+                nearest = new ClusterDirectory(candidate);
+                here.Insert(nearest.HasSocket ? 0 : here.Count, nearest);
+            }
+
+            found.AddRange(here);
         }
 
-        return found;
+        return [.. found.OrderBy(directory => directory == nearest && !directory.IsUsed)];
     }
 
-    private static ClusterDirectory? FindNearest(string workingDirectory)
+    internal static IEnumerable<string> SelfAndParents(string directory)
     {
-        for (var folder = new DirectoryInfo(workingDirectory); folder is not null; folder = folder.Parent)
+        for (var folder = directory; folder is not null; folder = Path.GetDirectoryName(folder))
         {
-            var candidate = Path.Combine(folder.FullName, DefaultName);
-            if (Directory.Exists(candidate))
-            {
-                return new ClusterDirectory(candidate);
-            }
+            yield return folder;
         }
-
-        return null;
     }
 }

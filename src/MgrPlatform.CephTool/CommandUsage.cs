@@ -13,6 +13,6 @@ public static class CommandUsage
 
     /// <returns>The exit code.</returns>
     public static Task<int> PrintErrorAsync(CephArguments arguments, string error, CancellationToken cancellationToken) =>
-        new ReplyPrinter(ReplyFormat.Parse(arguments.Format), arguments, file: null)
+        new ReplyPrinter(arguments.ReplyFormat, arguments, file: null)
             .PrintAsync(CommandResult.Failure(Errno.Invalid, error), cancellationToken);
 }

@@ -25,8 +25,14 @@ public static class ModuleDevMarker
         }
     }
 
-    /// <returns>The marker's file, or null if there is none.</returns>
-    public static string? Find(string workingDirectory) => PathOf(workingDirectory) is { } path && File.Exists(path) ? path : null;
+    /// <summary>The directories, from the working directory upwards, in which <c>module dev</c> has run, with their markers.</summary>
+    public static List<(string Directory, string Marker)> FindAll(string workingDirectory) =>
+    [
+        .. from directory in ClusterDirectory.SelfAndParents(workingDirectory)
+           let marker = PathOf(directory)
+           where File.Exists(marker)
+           select (directory, marker!),
+    ];
 
     private static string? PathOf(string workingDirectory) => UserCache.Folder is { } cache
         ? Path.Combine(cache, "module-dev-used", Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(workingDirectory)), 0, 8))

@@ -25,7 +25,7 @@ public sealed class CapturedCommand(ClusterClient client, ConfigSnapshot options
         }
 
         input = arguments.InputFile is null ? input : await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
-        var format = ReplyFormat.Parse(arguments.Format);
+        var format = arguments.ReplyFormat;
         await using var details = new StringWriter();
         var dialogue = new CommandExchange(_cluster, format.Requested, input, details)
         {

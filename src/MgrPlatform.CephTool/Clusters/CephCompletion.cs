@@ -79,7 +79,7 @@ public static class CephCompletion
 
     private static async Task<CommandTable> DescribeAsync(CephArguments arguments, CancellationToken cancellationToken)
     {
-        var choice = ClusterChoice.Make(arguments, TextWriter.Null);
+        var choice = ClusterChoice.Make(arguments with { Words = [] }, TextWriter.Null); // Completing asks for no verdict.
         if (choice.Connection is not { } connection)
         {
             return await ClusterConnection.Open(arguments, choice.Directory).DescribeAsync(cancellationToken);

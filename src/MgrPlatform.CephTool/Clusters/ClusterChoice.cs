@@ -2,17 +2,21 @@ using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration.CommandLines;
 
 namespace MgrPlatform.CephTool.Clusters;
 
 /// <summary>
 /// The cluster that a subcommand uses. An option such as <c>-c</c> comes first, then the dev cluster of the working directory, then
-/// <c>CEPH_CONF</c> and Ceph's default paths. When the program is started as <c>ceph</c>, it ignores the working directory.
+/// <c>CEPH_CONF</c> and Ceph's default paths. The working directory is ignored when the program is started as <c>ceph</c>, and in
+/// the command of <c>mgrp guard</c>.
 /// </summary>
 /// <param name="Connection">Null unless the cluster is reached through its monitors, as a running dev cluster with a ceph.conf is.</param>
 /// <param name="Directory">That of the dev cluster or sidecar, if one was chosen. It may not be running.</param>
 internal sealed record ClusterChoice(ConnectionArguments? Connection, ClusterDirectory? Directory = null)
 {
+    private const string DefaultConf = "the default ceph.conf";
+
     /// <param name="notes">Receives a line that names the choice, if there was another candidate.</param>
     /// <param name="needsMonitors">A sidecar in the working directory is not a candidate.</param>
     public static ClusterChoice Make(CephArguments arguments, TextWriter notes, bool needsMonitors = false)
@@ -28,7 +32,7 @@ internal sealed record ClusterChoice(ConnectionArguments? Connection, ClusterDir
             return Of(new ClusterDirectory(Path.GetFullPath(named)), connection);
         }
 
-        if (connection.NamesMonitors || ProgramName.IsCephs)
+        if (connection.NamesMonitors || ProgramName.IsCephs || ClusterEnvironment.IsInherited)
         {
             return new ClusterChoice(connection);
         }
@@ -37,13 +41,9 @@ internal sealed record ClusterChoice(ConnectionArguments? Connection, ClusterDir
         directories.RemoveAll(directory => needsMonitors && directory.IsSidecar);
         var configured = FindConfigured(connection);
         var choice = Choose(directories.FirstOrDefault(), connection, configured is not null);
-        if (choice.Directory is null && configured is not null && !needsMonitors
-            && ModuleDevMarker.Find(Environment.CurrentDirectory) is { } marker)
+        if (configured is not null)
         {
-            throw new CommandLineException(
-                $"the cluster of 'mgrp module dev' in this directory has stopped; to use the cluster of {configured} instead, "
-                    + $"name it with -c, or delete {marker}",
-                ExitCode.Failure);
+            choice.RefuseDoubtful(arguments, configured, needsMonitors);
         }
 
         choice.Announce(directories.FindAll(static directory => directory.IsUsed), configured, notes);
@@ -92,7 +92,7 @@ internal sealed record ClusterChoice(ConnectionArguments? Connection, ClusterDir
     {
         if (connection.Overrides.ContainsKey("mon_host"))
         {
-            return "CEPH_ARGS";
+            return CephCommandLine.Variable;
         }
 
         if ((connection.Conf ?? Environment.GetEnvironmentVariable("CEPH_CONF")) is { Length: > 0 } named)
@@ -106,22 +106,55 @@ internal sealed record ClusterChoice(ConnectionArguments? Connection, ClusterDir
         }
         catch (ClientException)
         {
-            return "the default ceph.conf"; // It exists. Its error is reported if it is chosen.
+            return DefaultConf; // It exists. Its error is reported if it is chosen.
         }
     }
 
+    private static bool IsRunning(ClusterDirectory directory) => ClusterFile.TryRead(directory)?.IsRunning() ?? directory.HasSocket;
+
+    // CEPH_CONF often names the dev cluster itself, for Ceph's own tools.
+    private static bool IsConfigured(ClusterDirectory directory, string? configured) =>
+        configured is not (null or CephCommandLine.Variable or DefaultConf)
+        && directory.FullPath == Path.GetDirectoryName(Path.GetFullPath(configured));
+
     private static string Describe(ClusterDirectory directory)
     {
-        var isRunning = ClusterFile.TryRead(directory)?.IsRunning() ?? directory.HasSocket;
         var kind = directory.IsSidecar ? "sidecar" : "dev cluster";
-        return $"the {(isRunning ? "" : "stopped ")}{kind} in {directory.Shown(Environment.CurrentDirectory)}";
+        return $"the {(IsRunning(directory) ? "" : "stopped ")}{kind} in {directory.Shown(Environment.CurrentDirectory)}";
+    }
+
+    /// <exception cref="CommandLineException">The user may mean another cluster, and a mistake would lead to a wrong change.</exception>
+    private void RefuseDoubtful(CephArguments arguments, string configured, bool needsMonitors)
+    {
+        var here = Environment.CurrentDirectory;
+        var option = configured switch
+        {
+            CephCommandLine.Variable => $"-m {ShellWords.Quote(arguments.Connection.Overrides["mon_host"])}",
+            DefaultConf => "-c FILE",
+            _ => $"-c {ShellWords.Quote(configured)}",
+        };
+        if (arguments.AsksForVerdict && Directory is { IsSidecar: false } dev && IsRunning(dev) && !IsConfigured(dev, configured))
+        {
+            throw new CommandLineException(
+                $"the verdict could be about {Describe(dev)} or about the cluster of {configured}; "
+                    + $"choose one with --dir {ShellWords.Quote(dev.Shown(here))} or {option}",
+                ExitCode.Failure);
+        }
+
+        var mayLeadToChange = !needsMonitors || arguments.AsksForVerdict || arguments.ValuesOf("act").Any();
+        if (Directory is null && mayLeadToChange && ModuleDevMarker.FindAll(here) is [var (folder, _), ..] markers)
+        {
+            throw new CommandLineException(
+                $"the cluster of 'mgrp module dev' in {(folder == here ? "this directory" : folder)} has stopped; "
+                    + $"to use the cluster of {configured} instead, name it with {option}, "
+                    + $"or delete {string.Join(" and ", markers.Select(static found => found.Marker))}",
+                ExitCode.Failure);
+        }
     }
 
     private void Announce(List<ClusterDirectory> directories, string? configured, TextWriter notes)
     {
-        // CEPH_CONF often names the dev cluster itself, for Ceph's own tools.
-        var configuredFolder = configured is null ? null : Path.GetDirectoryName(Path.GetFullPath(configured));
-        var configuredDev = directories.Find(directory => directory.FullPath == configuredFolder);
+        var configuredDev = directories.Find(directory => IsConfigured(directory, configured));
         var ofConfiguration = configuredDev is null ? $"the cluster of {configured ?? "Ceph's defaults"}" : Describe(configuredDev);
         var chosen = Directory is null ? ofConfiguration : Describe(Directory);
         var candidates = directories.Select(Describe).Concat(configured is null ? [] : [ofConfiguration]);

@@ -36,7 +36,7 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
     {
         var code = await piped.RunAsync(
             arguments, line => new ClusterCommand(cluster, line, stdout, stderr).RunAsync(cancellationToken), stderr, cancellationToken);
-        if (ReplyFormat.Parse(arguments.Format).HasEmptyLine)
+        if (arguments.ReplyFormat.HasEmptyLine)
         {
             await WriteAsync("\n", cancellationToken);
         }
@@ -55,7 +55,7 @@ internal sealed class ClusterCommand(ICluster cluster, CephArguments arguments, 
 
     private async Task<int> CommandAsync(CancellationToken cancellationToken)
     {
-        var format = ReplyFormat.Parse(arguments.Format);
+        var format = arguments.ReplyFormat;
         var input = arguments.TypedInput ?? await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
         using var file = ReplyFile.Open(arguments);
         var printer = new CephCliPrinter(format, file, stdout, stderr, !Console.IsOutputRedirected) { IsPiped = arguments.IsPiped };

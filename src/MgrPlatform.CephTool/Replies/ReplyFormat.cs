@@ -12,6 +12,8 @@ public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, st
 {
     private const string ScribanPrefix = "scriban=";
 
+    internal static ReplyFormat Default { get; } = new(null, ReplyRendering.AsIs);
+
     /// <summary>Ceph's CLI prints an empty line with JSON.</summary>
     internal bool HasEmptyLine => Rendering == ReplyRendering.AsIs && Requested is "json" or "json-pretty";
 
@@ -19,7 +21,7 @@ public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, st
     /// <exception cref="CommandLineException">No such format, or the template cannot be read or parsed.</exception>
     public static ReplyFormat Parse(string? text) => text switch
     {
-        null => new ReplyFormat(null, ReplyRendering.AsIs),
+        null => Default,
         "plain" or "json" or "json-pretty" or "xml" or "xml-pretty" => new ReplyFormat(text, ReplyRendering.AsIs),
         "yaml" => new ReplyFormat("json", ReplyRendering.Yaml),
         _ when IsScriban(text) => new ReplyFormat("json", ReplyRendering.Template, Checked(ReadTemplate(text[ScribanPrefix.Length..]))),

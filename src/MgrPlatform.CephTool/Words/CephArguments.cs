@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using MgrPlatform.CephTool.Replies;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration.CommandLines;
 
@@ -51,7 +52,16 @@ public sealed record CephArguments
     /// <summary>The level and channel of the cluster log to follow; null unless a watch option was given.</summary>
     public WatchArguments? Watch { get; private init; }
 
-    public string? Format { get; private init; }
+    /// <summary>The value of <c>-f</c> as it was typed.</summary>
+    public string? Format
+    {
+        get;
+        private init => (field, ParsedFormat) = (value, new Lazy<ReplyFormat>(() => ReplyFormat.Parse(value)));
+    }
+
+    /// <summary>It is parsed once for all copies of these arguments, because a template can come from a pipe.</summary>
+    /// <exception cref="CommandLineException">No such format, or the template cannot be read or parsed.</exception>
+    public ReplyFormat ReplyFormat => ParsedFormat?.Value ?? ReplyFormat.Default;
 
     public string? InputFile { get; private init; }
 
@@ -66,6 +76,9 @@ public sealed record CephArguments
     /// <summary>How often a polling command is repeated; zero means once.</summary>
     public TimeSpan Period { get; private init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>Whether the reply is a verdict on a change, which the user may then make with another program.</summary>
+    public bool AsksForVerdict { get => field || (Words is ["preview", ..] && !Help); init; }
+
     /// <summary>Whether the command was read from stdin.</summary>
     public bool IsPiped { get; private init; }
 
@@ -76,6 +89,8 @@ public sealed record CephArguments
     internal byte[]? TypedInput { get; init; }
 
     internal TrailingOptions Trailing { get; private init; } = TrailingOptions.None;
+
+    private Lazy<ReplyFormat>? ParsedFormat { get; init; }
 
     private IReadOnlyList<CommandLineArgument> Given { get; init; } = [];
 

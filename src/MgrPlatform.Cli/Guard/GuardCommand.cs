@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.Cli.Sidecar;
 using MgrPlatform.Configuration;
 using MgrPlatform.Contract;
@@ -94,7 +95,7 @@ internal static class GuardCommand
         GuardArguments arguments, AssessmentRequest change, GuardedProcess? command, GuardLog log, CancellationTokenSource limit)
     {
         limit.CancelAfter(arguments.Timeout);
-        var configuration = ClusterConnector.FindConfiguration(arguments.Client);
+        var configuration = ClusterConnector.FindConfiguration(arguments.Client with { AsksForVerdict = true });
         var timeout = arguments.Client.Connection.Timeout ?? ConnectTimeout;
         await using var client = await ClusterConnector.ConnectAsync(
             configuration, timeout, failsFast: false, Console.Error, NullLoggerFactory.Instance, limit.Token);
@@ -116,6 +117,7 @@ internal static class GuardCommand
         log.Print($"Running {command.Name}.");
         log.Subject = $"{command.Name} to exit";
         command.Environment[turn.Variable.Key] = turn.Variable.Value;
+        ClusterEnvironment.Apply(command.Environment, configuration, arguments.Client.Connection);
         var status = await command.RunAsync(limit.Token);
         if (status == SshDisconnected && approval.Tracker.StopsDaemons)
         {

@@ -57,7 +57,8 @@ public sealed class CephConfiguration
     /// <summary>The content of that file when it was read. It may contain a key.</summary>
     public string FileText => _file.Text;
 
-    private bool IsDescriptor => Path.StartsWith("/dev/", StringComparison.Ordinal) || Path.StartsWith("/proc/", StringComparison.Ordinal);
+    /// <summary>Whether the file may be a pipe, which cannot be read twice.</summary>
+    public bool IsDescriptor => Path.StartsWith("/dev/", StringComparison.Ordinal) || Path.StartsWith("/proc/", StringComparison.Ordinal);
 
     /// <summary>The cluster's fsid, or null if it is not configured.</summary>
     /// <exception cref="ClientException">The value is not a UUID. Ignoring it would disable the check for the right cluster.</exception>

@@ -28,6 +28,17 @@ public sealed class CephRoundTripTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_template_can_come_from_a_pipe()
+    {
+        var mgrp = Path.Combine(AppContext.BaseDirectory, "mgrp.dll");
+
+        var run = await ToolRun.RunAsync(
+            _cluster.Folder, "bash", "-c", $"dotnet \"{mgrp}\" ceph -s -f scriban=@<(echo '{{{{ health.status }}}}')");
+
+        Assert.Equal("HEALTH_OK", run.Output.Trim());
+    }
+
+    [Fact]
     public async Task A_pipe_gets_the_output_unchanged_and_stderr_gets_no_control_characters()
     {
         var run = await _cluster.RunAsync("module", "info", "x");

@@ -5,6 +5,8 @@ namespace MgrPlatform.Cli.Tests.Ceph;
 /// <summary>No configuration file exists, so the error shows which one was chosen.</summary>
 public sealed class ClusterChoiceTests : IDisposable
 {
+    private const string Refusal = "^mgrp: the verdict could be about the dev cluster in .mgrp .* --dir .mgrp or -c other.conf\n";
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mgrp-");
     private readonly ClusterDirectory _dev;
 
@@ -18,8 +20,10 @@ public sealed class ClusterChoiceTests : IDisposable
     [InlineData("ceph{0} --id admin status")]
     [InlineData("fs status{0}")]
     [InlineData("snapshot -o saved{0}")]
-    [InlineData("guard osd out 1{0}")]
-    public async Task Subcommands_choose_alike_and_name_their_choice(string template)
+    [InlineData("guard osd out 1{0}", true)]
+    [InlineData("preview osd out 1{0}", true)]
+    [InlineData("ceph{0} preview osd out 1", true)]
+    public async Task Subcommands_choose_alike_and_name_their_choice(string template, bool isVerdict = false)
     {
         var line = template.Replace("{0}", "", StringComparison.Ordinal);
         Assert.Matches("^.*found: other.conf", await RunAsync(line)); // No cluster has used the directory.
@@ -30,11 +34,13 @@ public sealed class ClusterChoiceTests : IDisposable
             await RunAsync(line));
 
         await File.WriteAllTextAsync(_dev.AdminSocket, "", TestContext.Current.CancellationToken); // It was killed.
-        Assert.Matches("\n.*.mgrp is (no longer|not a) running", await RunAsync(line));
+        Assert.Matches(isVerdict ? Refusal : "\n.*.mgrp is (no longer|not a) running", await RunAsync(line));
 
         PublishDevCluster();
         Assert.Matches(
-            "^mgrp: using the dev cluster in .mgrp, not the cluster of other.conf;.*\n.*found: .mgrp/ceph.conf", await RunAsync(line));
+            isVerdict ? Refusal : "^mgrp: using the dev cluster in .mgrp, not the cluster of other.conf;.*\n.*found: .mgrp/ceph.conf",
+            await RunAsync(line));
+        Assert.Matches("^.*found: .mgrp/ceph.conf", await RunAsync(line, conf: ".mgrp/ceph.conf"));
         Assert.Matches("^.*found: .mgrp/ceph.conf", await RunAsync(template.Replace("{0}", " --dir .mgrp", StringComparison.Ordinal)));
     }
 
@@ -54,8 +60,24 @@ public sealed class ClusterChoiceTests : IDisposable
 
         Assert.Contains("in this directory has stopped", await RunAsync("ceph osd set noout"), StringComparison.Ordinal);
         Assert.Matches("^.*found: named.conf", await RunAsync("ceph -c named.conf status"));
-        File.Delete(ModuleDevMarker.Find(_folder.FullName)!);
+        File.Delete(ModuleDevMarker.FindAll(_folder.FullName)[0].Marker);
         Assert.Matches("^.*found: other.conf", await RunAsync("ceph status"));
+    }
+
+    [Theory]
+    [Trait("tier", "slow")]
+    [InlineData("ceph osd set noout", true)]
+    [InlineData("guard osd out 1", true)]
+    [InlineData("fs status --act", true)]
+    [InlineData("snapshot -o saved", false)]
+    public async Task A_stopped_module_dev_also_stops_changes_and_verdicts_in_its_subdirectories(string line, bool isRefused)
+    {
+        ModuleDevMarker.Write(_folder.FullName);
+
+        var error = await RunAsync(line, directory: _folder.CreateSubdirectory("counting/tests").FullName);
+
+        File.Delete(ModuleDevMarker.FindAll(_folder.FullName)[0].Marker);
+        Assert.Contains(isRefused ? $"in {_folder.FullName} has stopped" : "found: other.conf", error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -81,10 +103,10 @@ public sealed class ClusterChoiceTests : IDisposable
 
     private void PublishDevCluster() => new ClusterFile(_dev.AdminSocket, Environment.ProcessId, "1", ".mgrp/ceph.conf").Write(_dev);
 
-    private async Task<string> RunAsync(string line, string conf = "other.conf")
+    private async Task<string> RunAsync(string line, string conf = "other.conf", string? directory = null)
     {
         var info = MgrpProgram.StartInfo(Path.Combine(AppContext.BaseDirectory, "mgrp.dll"), line.Split(' '));
-        info.WorkingDirectory = _folder.FullName;
+        info.WorkingDirectory = directory ?? _folder.FullName;
         info.Environment["CEPH_CONF"] = conf;
         info.Environment.Remove("CEPH_ARGS");
         var run = await TestKit.Processes.ToolRun.RunAsync(info, TestContext.Current.CancellationToken);

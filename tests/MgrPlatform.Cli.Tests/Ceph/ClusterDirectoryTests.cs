@@ -21,4 +21,20 @@ public sealed class ClusterDirectoryTests : IDisposable
         File.WriteAllText(dev.AdminSocket, "");
         Assert.Equal([dev, temporary], ClusterDirectory.FindAll(_folder.FullName));
     }
+
+    [Fact]
+    public void A_module_dev_covers_its_subdirectories_and_comes_before_a_cluster_further_up()
+    {
+        var demo = new ClusterDirectory(_folder.CreateSubdirectory(ClusterDirectory.DefaultName).FullName);
+        File.WriteAllText(demo.AdminSocket, "");
+        var temporary = new ClusterDirectory(_folder.CreateSubdirectory("temporary").FullName);
+        var module = _folder.CreateSubdirectory("work/counting");
+        using var pointer = DirectoryPointers.ModuleDev.Raise(module.Parent!.FullName, temporary.FullPath);
+
+        Assert.Equal([temporary, demo], ClusterDirectory.FindAll(module.FullName));
+        Assert.Equal([demo], ClusterDirectory.FindAll(_folder.CreateSubdirectory("workshop").FullName));
+
+        var unused = new ClusterDirectory(module.CreateSubdirectory(ClusterDirectory.DefaultName).FullName);
+        Assert.Equal([temporary, unused], ClusterDirectory.FindAll(module.FullName));
+    }
 }

@@ -89,7 +89,10 @@ public sealed class GuardCommandTests : IDisposable
         await using var cluster = await StartAsync();
 
         var refused = await GuardAsync("osd pause", "--", "echo", "ran");
-        var done = await GuardAsync("osd set noout", "--", "mgrp", "ceph", "-c", cluster.Directory.Conf, "osd", "set", "noout");
+
+        // The command names no cluster. On its own, it would choose the stopped one in its directory.
+        ClusterLock.Take(_folder.CreateSubdirectory("work/.mgrp").FullName).Dispose();
+        var done = await GuardAsync("osd set noout", "--", "sh", "-c", "cd work && mgrp ceph osd set noout");
 
         AssertEnd(refused, GuardCommand.Refused, "The command did not run.");
         Assert.Empty(refused.Output);
