@@ -66,8 +66,15 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
         await using var socket = SidecarCommand.CreateSocket(sidecar, directory, loggers);
         socket.Start();
         terminal.Print($"Connected to cluster {sidecar.Identity.Fsid} as {configuration.Name}.");
-        var values = await ClusterOptions.ReadAsync(client, isRequired: true, cancellationToken);
-        await values.ApplyAsync(sidecar, plugin.Name, given.Options, cancellationToken);
+        var values = await OptionSources.ReadAsync(client, given.Options, isRequired: true, cancellationToken);
+        if (values.Sidecars.Any(other => other.MayRun(plugin.Name))
+            && await sidecar.Modules.DescribeAsync(plugin.Name, cancellationToken) is var loaded
+            && values.FindProblem(plugin.Name, loaded.Declarations) is { } problem)
+        {
+            throw new CommandLineException(problem, ExitCode.Failure);
+        }
+
+        await values.ApplyAsync(sidecar, plugin.Name, cancellationToken);
         await given.ApplyAsync(sidecar.Modules, plugin.Name, cancellationToken);
         var enable = new JsonObject { ["prefix"] = "mgr module enable", ["module"] = plugin.Name, ["force"] = "--force" };
         var enabled = await sidecar.ExecuteAsync(new CommandRequest(enable, default, CommandCaller.Local), cancellationToken);

@@ -7,17 +7,21 @@ using MgrPlatform.Snapshots;
 
 namespace MgrPlatform.Cli.Sidecar;
 
-/// <summary>The cluster's values of module options, with which a temporary copy of a module starts.</summary>
+/// <summary>A cluster's or a sidecar's values of module options, with which a temporary copy of a module starts.</summary>
 /// <param name="rows">The configuration database.</param>
 /// <param name="manager">The name of the active manager, whose values apply.</param>
 internal sealed class ClusterOptions(IReadOnlyList<SnapshotOption> rows, string? manager)
 {
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(10);
 
-    public static ClusterOptions None { get; } = new([], manager: null);
+    private static ClusterOptions None { get; } = new([], manager: null);
 
     public static ClusterOptions Of(ClusterSnapshot snapshot) =>
         new([.. snapshot.Options], (JsonNode.Parse(snapshot.MgrMapJson ?? "{}") as JsonObject)?["active_name"]?.ToString());
+
+    /// <param name="values">The sidecar's reply to <c>config get mgr</c>.</param>
+    public static ClusterOptions OfSidecar(JsonObject values) => new(
+        [.. values.Select(static pair => new SnapshotOption("mgr", "", pair.Key, $"{pair.Value?["value"]}"))], SidecarOptions.ManagerId);
 
     /// <param name="client">It has subscribed to the manager map.</param>
     /// <param name="isRequired">False for a module that only explains an outage, in which the monitors may not respond.</param>
@@ -47,6 +51,16 @@ internal sealed class ClusterOptions(IReadOnlyList<SnapshotOption> rows, string?
     /// <param name="given">These options are left out.</param>
     public async Task ApplyAsync(SidecarHost sidecar, string module, GivenOption[] given, CancellationToken cancellationToken)
     {
+        foreach (var (name, value) in ValuesOf(module, given))
+        {
+            await SetAsync(sidecar, $"mgr/{module}/{name}", value, cancellationToken);
+        }
+    }
+
+    /// <returns>The values by the names that they have in the temporary copy: <c>OPTION</c> or <c>sidecar/OPTION</c>.</returns>
+    public Dictionary<string, string> ValuesOf(string module, GivenOption[] given)
+    {
+        Dictionary<string, string> values = [];
         var prefix = $"mgr/{module}/";
         var ofModule =
             from section in (string[])["global", "mgr", $"mgr.{manager}"]
@@ -57,14 +71,19 @@ internal sealed class ClusterOptions(IReadOnlyList<SnapshotOption> rows, string?
         {
             var name = path switch
             {
-                [.., "sandbox"] => null, // It grants access to the managers' hosts, and not to this one.
+                [.., "sandbox"] => null, // It grants access to the running module, and not to the code of this copy.
                 [.., var option] when given.Any(other => other.Name == option) => null,
                 [var option] => option,
                 [var localized, var option] when localized == manager => $"{SidecarOptions.ManagerId}/{option}",
                 _ => null,
             };
-            await (name is null ? Task.CompletedTask : SetAsync(sidecar, prefix + name, value, cancellationToken));
+            if (name is not null)
+            {
+                values[name] = value;
+            }
         }
+
+        return values;
     }
 
     private static async Task SetAsync(SidecarHost sidecar, string name, string value, CancellationToken cancellationToken)
@@ -73,7 +92,7 @@ internal sealed class ClusterOptions(IReadOnlyList<SnapshotOption> rows, string?
         var result = await sidecar.ExecuteAsync(new CommandRequest(command, default, CommandCaller.Local), cancellationToken);
         if (!result.IsSuccess)
         {
-            throw new CommandLineException($"cannot use the cluster's value of {name}: {result.Status}", ExitCode.Failure);
+            throw new CommandLineException($"cannot use the configured value of {name}: {result.Status}", ExitCode.Failure);
         }
     }
 }

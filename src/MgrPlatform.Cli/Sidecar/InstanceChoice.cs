@@ -12,14 +12,17 @@ namespace MgrPlatform.Cli.Sidecar;
 internal sealed class InstanceChoice(SingleModule copy, RunningModule[] running, CephArguments arguments) : ICommandEndpoint
 {
     /// <summary>These options apply only to the copy.</summary>
-    private static readonly string[] CopyOptions = ["module", "option", "store", "record", "debug", "python", "node"];
+    private static readonly string[] CopyOptions = ["module", "option", "store", "record", "debug", "python", "node", TemporaryStore.Flag];
     private static readonly string[] JobCalls = ["list_jobs", "start_job"];
-    private static readonly string[] StoreCalls = ["set_store", "begin_transaction", "set_module_option"];
+    private static readonly string[] StoreCalls = ["set_store", "begin_transaction"];
 
     private readonly RunningModule[] _withState = [.. running.Where(static module => module.HasState != false)];
 
     /// <summary>The module's commands must not depend on a manager or a sidecar, which may be part of the outage.</summary>
     public bool ExplainsOutage { get; init; }
+
+    /// <summary>Why the copy may have the wrong options. That does not matter to a command that the running module handles.</summary>
+    public string? OptionProblem { get; init; }
 
     private bool MayForward => !ExplainsOutage && !CopyOptions.SelectMany(arguments.ValuesOf).Any();
 
@@ -35,6 +38,16 @@ internal sealed class InstanceChoice(SingleModule copy, RunningModule[] running,
             return await only.SendAsync(command, input, cancellationToken);
         }
 
+        if (OptionProblem is { } problem)
+        {
+            if (!ExplainsOutage)
+            {
+                throw new CommandLineException(problem, ExitCode.Failure);
+            }
+
+            Console.Error.WriteLine($"mgrp: warning: {problem}");
+        }
+
         // A change can also depend on a finished job, as an undo does.
         var changes = !isRead && arguments.ValuesOf("act").Any();
         var jobOwners = Array.FindAll(_withState, module => changes || module.MayHaveUnfinishedJobs);
@@ -48,13 +61,17 @@ internal sealed class InstanceChoice(SingleModule copy, RunningModule[] running,
         var usedJobs = JobCalls.Any(calls.ContainsKey);
         if (usedJobs && jobOwners.Length > 0)
         {
-            return Refuse(entry, "jobs", jobOwners);
+            return CommandResult.Failure(
+                Errno.NotSupported, $"'{entry.Prefix}' needs the jobs of module {copy.Name} {Refer(entry, jobOwners)}");
         }
 
-        var stored = !isRead && result.IsSuccess && StoreCalls.Any(calls.ContainsKey);
-        if (stored && result.Output.IsEmpty && running.Length > 0 && !await copy.HasActionsAsync(cancellationToken))
+        var wroteStore = copy.MayWriteStore && StoreCalls.Any(calls.ContainsKey);
+        var stored = !isRead && result.IsSuccess && (wroteStore || calls.ContainsKey("set_module_option"));
+        if (stored && !TemporaryStore.IsAllowed(arguments))
         {
-            return Refuse(entry, "store", running); // Its only effect is about to be discarded.
+            var what = wroteStore ? "writes the store" : "sets an option";
+            var note = changes ? "The command has run, and its changes to the cluster remain. " : "";
+            return CommandResult.Failure(Errno.NotSupported, note + TemporaryStore.Explain(arguments, entry, what, copy.Name, running));
         }
 
         // A status is right if the running module has no jobs either. Other reads, such as a plan, are not about the jobs.
@@ -62,9 +79,6 @@ internal sealed class InstanceChoice(SingleModule copy, RunningModule[] running,
         Warn(entry, usedJobs && (!isRead || mayMissJobs), stored);
         return result;
     }
-
-    private CommandResult Refuse(CommandEntry entry, string what, RunningModule[] owners) =>
-        CommandResult.Failure(Errno.NotSupported, $"'{entry.Prefix}' needs the {what} of module {copy.Name} {Refer(entry, owners)}");
 
     /// <summary>This is printed before the reply, whose advice may assume that the module keeps running.</summary>
     private void Warn(CommandEntry entry, bool usedJobs, bool stored)
@@ -85,12 +99,5 @@ internal sealed class InstanceChoice(SingleModule copy, RunningModule[] running,
         }
     }
 
-    /// <summary>The arguments may be secret, and are not repeated.</summary>
-    private string Refer(CommandEntry entry, RunningModule[] owners)
-    {
-        var rest = arguments.Words.Length > entry.Signature.Words.Length ? " ..." : "";
-        var places = owners.Select(static owner => $"in {owner.Host}");
-        var lines = owners.Select(owner => $"\n  {owner.Program} {entry.Prefix}{rest}");
-        return $"{string.Join(" and ", places)}; run:{string.Concat(lines)}";
-    }
+    private string Refer(CommandEntry entry, RunningModule[] owners) => RunningModule.Refer(owners, entry, arguments);
 }

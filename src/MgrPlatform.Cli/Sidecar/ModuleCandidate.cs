@@ -32,6 +32,9 @@ internal sealed class ModuleCandidate(string folder, string? package, bool isGiv
 
     public CommandTable Commands => CommandTable.Empty.With(Name, Declarations?.Commands ?? []).Table;
 
+    /// <summary>It must have been unpacked. A module without a manifest may write any key.</summary>
+    public bool MayWriteStore => !PluginCatalog.Read(folder, PluginOrigin.WorkingCopy).Capabilities.Store.IsEmpty;
+
     private string Version => field ??= package is null
         ? $"{Product.VersionLine} {PluginCatalog.Read(folder).Stamp:x16}"
         : $"{Product.VersionLine} {package} {File.GetLastWriteTimeUtc(package).Ticks}";

@@ -16,6 +16,7 @@ internal sealed class RunArguments
         new("act"), CommandLineFlag.WithValue("module"), CommandLineFlag.WithValue("from"), CommandLineFlag.WithValue("record"),
         CommandLineFlag.WithValue("python"), CommandLineFlag.WithValue("node"), CommandLineFlag.WithValue("option"),
         new("debug"), CommandLineFlag.WithValue("debug-port"), CommandLineFlag.WithValue("keep-reply"), CommandLineFlag.WithValue("store"),
+        new(TemporaryStore.Flag),
     ];
 
     private readonly string[] _args;

@@ -22,6 +22,7 @@ internal static class RunCommand
             new Option<string[]>("--module") { Description = "A plugin directory or a package; can be repeated", HelpName = "path" },
             GivenOption.CreateFlag(),
             GivenStore.CreateFlag(),
+            new Option<bool>($"--{TemporaryStore.Flag}") { Description = "Run a changing command although its stored data is discarded" },
             new Option<string>("--from") { Description = "Use a snapshot, recording, support bundle or 'ceph report'", HelpName = "file" },
             Recording.CreateOption(),
             Recording.CreateKeepOption(),
@@ -103,6 +104,7 @@ internal static class RunCommand
             return refused;
         }
 
+        _ = arguments.ReplyFormat; // This reads a template's file, which must also happen before the module starts.
         try
         {
             return await new RunSession(arguments, finder, module, waits, loggers).RunAsync(cancellationToken);

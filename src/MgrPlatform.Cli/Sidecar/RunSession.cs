@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Snapshots;
 using MgrPlatform.Client;
+using MgrPlatform.Commands;
 using MgrPlatform.DevHost.Replay;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Sidecar;
@@ -56,7 +57,7 @@ internal sealed class RunSession(
         {
             Console.Error.WriteLine($"mgrp: {error.Message.Split('\n')[0]}");
             await using var unconnected = await SidecarHost.StartAsync(probe, options, loggers, cancellationToken);
-            var module = await StartModuleAsync(unconnected, ClusterOptions.None, cancellationToken);
+            var module = await StartModuleAsync(unconnected, static _ => Task.CompletedTask, cancellationToken);
             await CephCommand.AskSocketAsync(arguments, module, cancellationToken);
             return ExitCode.Failure;
         }
@@ -67,7 +68,8 @@ internal sealed class RunSession(
         var snapshot = await waits.ForAsync("the file to load", () => Task.FromResult(SnapshotReader.Read(file)));
         options = options with { Host = options.Host with { Interceptor = new CommandReplay(snapshot, ReplayHost.File) } };
         await using var sidecar = await SidecarHost.StartAsync(ToCluster(snapshot), options, loggers, cancellationToken);
-        var module = await StartModuleAsync(sidecar, ClusterOptions.Of(snapshot), cancellationToken);
+        var module = await StartModuleAsync(
+            sidecar, found => ClusterOptions.Of(snapshot).ApplyAsync(sidecar, found.Name, _given, cancellationToken), cancellationToken);
         foreach (var omission in snapshot.Omissions)
         {
             Console.Error.WriteLine($"mgrp: {file}: {omission}");
@@ -94,8 +96,9 @@ internal sealed class RunSession(
             await (failsFast ? client.Monitors.RequireQuorumAsync(cancellationToken) : Task.CompletedTask);
             return await SidecarHost.StartAsync(client, configuration, options, loggers, cancellationToken);
         });
-        var values = await ClusterOptions.ReadAsync(client, isRequired: options.Acts || !explainsOutage, cancellationToken);
-        var module = await StartModuleAsync(sidecar, values, cancellationToken);
+        var values = await OptionSources.ReadAsync(client, _given, isRequired: options.Acts || !explainsOutage, cancellationToken);
+        string? optionProblem = null;
+        var module = await StartModuleAsync(sidecar, PrepareAsync, cancellationToken);
         ClusterConnector.PrintWarnings(client.Warnings, Console.Error);
         if (!Console.IsErrorRedirected)
         {
@@ -103,20 +106,45 @@ internal sealed class RunSession(
             Console.Error.WriteLine($"Cluster {sidecar.Identity.Fsid}{(configuration.Path is "" ? "" : $" ({configuration.Path})")}");
         }
 
-        var running = module.KeepsState ? await new RunningModuleFinder(client, arguments, module.Name).FindAsync(cancellationToken) : [];
-        var instance = new InstanceChoice(module, running, arguments) { ExplainsOutage = explainsOutage };
+        var running = module.KeepsState ? await FindRunningAsync(module.Name) : [];
+        var instance = new InstanceChoice(module, running, arguments) { ExplainsOutage = explainsOutage, OptionProblem = optionProblem };
         var code = await CephCommand.AskSocketAsync(arguments, instance, cancellationToken);
         recording?.Save();
         return code;
+
+        Task<RunningModule[]> FindRunningAsync(string name) =>
+            new RunningModuleFinder(client, values.Sidecars, arguments, name).FindAsync(cancellationToken);
+
+        // A module may act as soon as it starts, so with --act it is refused before that. It is never a guess then.
+        async Task PrepareAsync(ModuleCandidate found)
+        {
+            if (options.Acts && !TemporaryStore.IsAllowed(arguments) && found.MayWriteStore
+                && arguments.Bind(found.Commands).Entry is { Declaration.Permission: not "r" } entry)
+            {
+                var hosts = await FindRunningAsync(found.Name);
+                throw new CommandLineException(
+                    TemporaryStore.Explain(arguments, entry, "may write the store", found.Name, hosts), Errno.NotSupported);
+            }
+
+            optionProblem = found.Declarations is { } declared ? values.FindProblem(found.Name, declared) : null;
+            if (options.Acts && optionProblem is not null)
+            {
+                throw new CommandLineException(optionProblem, ExitCode.Failure);
+            }
+
+            await values.ApplyAsync(sidecar, found.Name, cancellationToken);
+        }
     }
 
     /// <summary>Warnings are printed only after this, so that the first line of a failed start is its cause.</summary>
-    private async Task<SingleModule> StartModuleAsync(SidecarHost sidecar, ClusterOptions values, CancellationToken cancellationToken)
+    /// <param name="prepareAsync">Sets the options of a module that is about to start.</param>
+    private async Task<SingleModule> StartModuleAsync(
+        SidecarHost sidecar, Func<ModuleCandidate, Task> prepareAsync, CancellationToken cancellationToken)
     {
         if (likely.Declarations is null && finder.FindLoadError(likely) is null)
         {
             // The guess declares its commands as it starts. If it has the command, nothing below loads it again.
-            await values.ApplyAsync(sidecar, likely.Name, _given, cancellationToken);
+            await prepareAsync(likely);
             var guess = await RunOnlyAsync(sidecar, likely.Name, cancellationToken);
             if (guess is { State: ModuleState.Running, Declarations.CanRun: true })
             {
@@ -127,7 +155,7 @@ internal sealed class RunSession(
         var module = await finder.FindAsync(sidecar.Modules, cancellationToken);
         module.Unpack(cancellationToken);
         sidecar.Modules.Recall(module.Name, module.Declarations!);
-        await values.ApplyAsync(sidecar, module.Name, _given, cancellationToken);
+        await prepareAsync(module);
         foreach (var option in _given)
         {
             await option.ApplyAsync(sidecar.Modules, module.Name, module.Declarations!, cancellationToken);
@@ -163,7 +191,7 @@ internal sealed class RunSession(
             Console.Error.WriteLine($"mgrp: warning: module {module.Name}: {warning}");
         }
 
-        return new SingleModule(sidecar, module.Name, waits);
+        return new SingleModule(sidecar, module.Name, waits) { MayWriteStore = module.MayWriteStore };
     }
 
     private async Task<ModuleStatus?> RunOnlyAsync(SidecarHost sidecar, string module, CancellationToken cancellationToken)

@@ -1,4 +1,7 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.CephTool.Words;
+using MgrPlatform.Client;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.Cli.Sidecar;
@@ -9,6 +12,8 @@ namespace MgrPlatform.Cli.Sidecar;
 internal sealed record RunningModule(
     string Host, string Program, Func<JsonObject, ReadOnlyMemory<byte>, CancellationToken, Task<CommandResult>> SendAsync)
 {
+    public static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(5);
+
     /// <summary>Whether it has jobs or stored values; null if that is unknown.</summary>
     public bool? HasState { get; init; }
 
@@ -16,4 +21,24 @@ internal sealed record RunningModule(
 
     /// <summary>Whether it is known to handle commands now.</summary>
     public bool IsResponsive { get; init; }
+
+    /// <summary>Names the hosts, with the lines that send them the command. Its arguments may be secret, and are not repeated.</summary>
+    public static string Refer(RunningModule[] owners, CommandEntry entry, CephArguments arguments)
+    {
+        var rest = arguments.Words.Length > entry.Signature.Words.Length ? " ..." : "";
+        var places = owners.Select(static owner => $"in {owner.Host}");
+        var lines = owners.Select(owner => $"\n  {owner.Program} {entry.Prefix}{rest}");
+        return $"{string.Join(" and ", places)}; run:{string.Concat(lines)}";
+    }
+
+    public static bool IsQueryFailure(Exception error) =>
+        error is OperationCanceledException or JsonException or CommandException or ClientException or IOException;
+
+    /// <summary>Sends a command to its host, and parses the reply.</summary>
+    public async Task<JsonNode?> QueryAsync(JsonObject command, CancellationToken limit)
+    {
+        command["format"] = "json";
+        var reply = await SendAsync(command, default, limit);
+        return reply.IsSuccess ? JsonNode.Parse(reply.Output.Span) : throw new CommandException(-reply.Code, reply.Status);
+    }
 }

@@ -13,10 +13,9 @@ internal sealed class SingleModule(SidecarHost sidecar, string module, WaitIndic
 
     public bool KeepsState => sidecar.StateAccess.KeepsState(module);
 
-    public void FilterCalls(Func<string, string?> findRefusal) => sidecar.StateAccess.FilterCalls(findRefusal);
+    public required bool MayWriteStore { get; init; }
 
-    /// <summary>Whether it has tried to change the cluster.</summary>
-    public async Task<bool> HasActionsAsync(CancellationToken cancellationToken) => (await ListActionsAsync(cancellationToken)).Count > 0;
+    public void FilterCalls(Func<string, string?> findRefusal) => sidecar.StateAccess.FilterCalls(findRefusal);
 
     public Task<CommandTable> DescribeAsync(CancellationToken cancellationToken) =>
         Task.FromResult(new CommandTable(sidecar.Modules.Commands.Entries.Where(entry => entry.Owner == module)));

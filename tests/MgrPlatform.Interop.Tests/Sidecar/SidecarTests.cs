@@ -167,7 +167,7 @@ public sealed class SidecarTests : IDisposable
         var denied = await RunAsync("ceph --dir side side noout", Errno.AccessDenied);
         var caps = denied.Error.Split("ceph auth caps client.reader mon ")[1].Split('\'');
         await cluster.CephAsync(["auth", "caps", "client.reader", "mon", caps[1], "mgr", caps[3]], default, Token);
-        await RunAsync($"run {Reader} --act --module {Probe} side noout");
+        await RunAsync($"run {Reader} --act --temporary-store --module {Probe} side noout");
         Assert.Matches("noout", await cluster.AskAsync("osd dump", Token));
     }
 
