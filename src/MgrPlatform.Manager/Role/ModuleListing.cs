@@ -5,7 +5,7 @@ namespace MgrPlatform.Manager.Role;
 
 /// <summary>
 /// Orders the module list of a beacon. ceph-mon stores a new list only if a name or a "can run" flag differs at some position, so options
-/// that become known later would never reach it. One beacon therefore sends the list in a different order. No module is omitted, because
+/// that change later would never reach it. One beacon therefore sends the list in a different order. No module is omitted, because
 /// the monitors refuse the options of a module that is not in the map.
 /// </summary>
 internal sealed class ModuleListing
@@ -82,7 +82,7 @@ internal sealed class ModuleListing
 
         var byName = listed.DistinctBy(static module => module.Name).ToDictionary(static module => module.Name, StringComparer.Ordinal);
         var isStale = Wanted.Any(module => module.Options.Count > 0 && byName.TryGetValue(module.Name, out var old)
-            && old.CanRun == module.CanRun && !old.Options.Keys.ToHashSet().SetEquals(module.Options.Keys));
+            && old.CanRun == module.CanRun && !old.HasSameOptions(module));
         _upToDate = isStale ? null : listed;
         return isStale;
     }

@@ -25,6 +25,28 @@ public sealed class ModuleListingTests
         Assert.Equal(["place"], Assert.Single(listing.Wanted).Options.Keys);
     }
 
+    [Theory]
+    [InlineData("30d", "a b", true)]
+    [InlineData("30", "a c", true)]
+    [InlineData("30", "b a", false)]
+    public void The_list_is_reordered_for_a_changed_declaration_but_not_for_a_sorted_one(string value, string allowed, bool isReordered)
+    {
+        var listing = new ModuleListing();
+        listing.Want([Declare(value, allowed), Module("status")], unknown: []);
+
+        var sent = listing.Next([Declare("30", "a b"), Module("status")]);
+
+        Assert.Equal(isReordered ? "status" : "hello", sent[0].Name);
+
+        static MgrModule Declare(string value, string allowed) => Module("hello") with
+        {
+            Options = new Dictionary<string, MgrModuleOption>
+            {
+                ["keep"] = new() { DefaultValue = value, EnumAllowed = allowed.Split(' ') },
+            },
+        };
+    }
+
     [Fact]
     public void Late_module_options_reach_monitors_that_compare_only_module_names()
     {

@@ -35,6 +35,31 @@ public sealed class MgrServiceTests
     }
 
     [Fact]
+    public void A_changed_type_of_a_module_option_is_stored_and_an_unchanged_one_makes_no_map()
+    {
+        var cluster = new TestQuorum(1).Start();
+        var (manager, admin) = (Connect(cluster, "a", "x", First), cluster.Connect("a"));
+        Declare(MgrOptionType.Integer);
+        Declare(MgrOptionType.Integer);
+        var epoch = cluster.Leader.Service<MgrService>().Map.Epoch;
+        Declare(MgrOptionType.Integer);
+        Assert.Equal(epoch, cluster.Leader.Service<MgrService>().Map.Epoch);
+        Assert.Equal(-Errno.Invalid, Set());
+
+        Declare(MgrOptionType.Text);
+
+        Assert.Equal(0, Set());
+
+        int Set() => admin.Run("config set", "who", "mgr", "name", "mgr/hello/keep", "value", "365d").Code;
+
+        void Declare(MgrOptionType type)
+        {
+            var options = new Dictionary<string, MgrModuleOption> { ["keep"] = new() { Name = "keep", Type = type } };
+            Beat(cluster, manager, "x", First, isAvailable: true, module: new MgrModule("hello", true, "", options));
+        }
+    }
+
+    [Fact]
     public void Health_warns_of_no_active_manager_only_once_a_new_cluster_has_OSDs()
     {
         var cluster = new TestQuorum(1, KeyType.Aes, new MonitorOptions { ManagerMkfsGrace = TimeSpan.FromSeconds(3) }).Start();
@@ -374,7 +399,8 @@ public sealed class MgrServiceTests
         bool isAvailable = false,
         IReadOnlyList<MonCommand>? commands = null,
         EntityAddressVector? client = null,
-        uint nonce = 77)
+        uint nonce = 77,
+        MgrModule? module = null)
     {
         manager.Send(new MMgrBeacon
         {
@@ -386,6 +412,7 @@ public sealed class MgrServiceTests
                 ? new EntityAddressVector([new EntityAddress(EntityAddressType.Msgr2, nonce, new IPEndPoint(IPAddress.Loopback, 6800))])
                 : EntityAddressVector.Empty,
             Commands = commands ?? [],
+            Modules = module is null ? [] : [module],
             Features = Features.Default,
             ClientAddresses = client is null ? [] : [client],
             ClientNames = client is null ? [] : ["volumes"],

@@ -124,7 +124,7 @@ internal static class MgrBeacons
     private static bool Same(IReadOnlyList<MgrModule> left, IReadOnlyList<MgrModule> right) => left.Count == right.Count
         && left.Zip(right).All(static pair =>
             pair.First.Name == pair.Second.Name && pair.First.CanRun == pair.Second.CanRun && pair.First.ErrorText == pair.Second.ErrorText
-            && pair.First.Options.Keys.SequenceEqual(pair.Second.Options.Keys));
+            && pair.First.HasSameOptions(pair.Second));
 
     private static OrderedDictionary<ulong, MgrStandby> Sorted(IEnumerable<KeyValuePair<ulong, MgrStandby>> standbys) =>
         new(standbys.OrderBy(static standby => standby.Key));

@@ -24,6 +24,10 @@ public sealed record MgrModule(
         return new MgrModule(name, canRun, errorText, options);
     }
 
+    /// <summary>Whether both declare the same options, with the same types, defaults, limits and texts.</summary>
+    public bool HasSameOptions(MgrModule other) => Options.Count == other.Options.Count
+        && Options.All(pair => other.Options.TryGetValue(pair.Key, out var option) && pair.Value.IsSameAs(option));
+
     public void Encode(WireWriter writer)
     {
         var scope = writer.BeginStruct(Version, OldestReader);

@@ -57,6 +57,16 @@ public sealed record MgrModuleOption : IWireType<MgrModuleOption>
         return option;
     }
 
+    /// <summary>Compares the lists as sets, because ceph-mon sorts them.</summary>
+    internal bool IsSameAs(MgrModuleOption other) =>
+        Name == other.Name && Type == other.Type && Level == other.Level && Flags == other.Flags
+        && DefaultValue == other.DefaultValue && Min == other.Min && Max == other.Max
+        && Description == other.Description && LongDescription == other.LongDescription
+        && AreSame(EnumAllowed, other.EnumAllowed) && AreSame(Tags, other.Tags) && AreSame(SeeAlso, other.SeeAlso);
+
+    private static bool AreSame(IReadOnlyList<string> left, IReadOnlyList<string> right) =>
+        left.SequenceEqual(right) || left.ToHashSet().SetEquals(right);
+
     public void Encode(WireWriter writer)
     {
         var scope = writer.BeginStruct(Version, Version);
