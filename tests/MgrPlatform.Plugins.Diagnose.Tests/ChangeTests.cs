@@ -21,6 +21,16 @@ public sealed class ChangeTests
     public void A_change_by_a_client_is_shown_without_its_values(string entity, string command, string? expected) =>
         Assert.Equal(expected, AuditedCommand.Parse(new LogLine($"from='x' entity='{entity}' cmd={command}", default))?.Text);
 
+    [Theory]
+    [InlineData("admin socket pid=1 uid=0", "admin socket")]
+    [InlineData("admin socket", null)]
+    public void Only_the_admin_socket_of_an_mgrp_manager_counts_as_a_client(string from, string? expected)
+    {
+        var line = $$"""from='{{from}}' entity='admin socket' cmd=[{"prefix":"module reload","module":"a"}]: dispatch""";
+
+        Assert.Equal(expected, AuditedCommand.Parse(new LogLine(line, default))?.Client);
+    }
+
     [Fact]
     public void Commands_since_the_first_symptom_are_shown_and_do_not_displace_those_before_it()
     {

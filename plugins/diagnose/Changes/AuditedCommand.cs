@@ -24,8 +24,9 @@ internal sealed partial record AuditedCommand(string Client, string Text, DateTi
     private static partial Regex Unfinished();
 
     // Commands that only read keys are audited like changes. An OSD that starts can move itself in the CRUSH map.
-    [GeneratedRegex("""entity='(?<client>client\.[^']+|osd\.[0-9]+(?=.*create-or-move))' cmd=.*?"prefix": ?"""
-        + """ ?"(?!auth (get|ls|list|export|print))(?<prefix>[a-z0-9 _-]+)""")]
+    // Ceph's daemons also log the reads of an admin socket, whereas an mgrp manager logs only changes, with the client's user ID.
+    [GeneratedRegex("""entity='(?<client>client\.[^']+|osd\.[0-9]+(?=.*create-or-move)|(?<=uid=[0-9]+' entity=')admin socket)"""
+        + """' cmd=.*?"prefix": ? ?"(?!auth (get|ls|list|export|print))(?<prefix>[a-z0-9 _-]+)""")]
     private static partial Regex Command();
 
     [GeneratedRegex("""[{, ]"(flags|pgid|who|name|pool|fs_name|var|key|ids?|entity|module|role|role_or_gid)": ?"""

@@ -19,9 +19,10 @@ internal sealed class CommandAudit(Action<string> write)
             var isAllowed = request.Caller.IsAllowed(asked);
             if (Interlocked.Increment(ref checks) == 1 && (!isAllowed || asked.Permission != "r"))
             {
-                var from = request.Caller.Origin is { } origin ? $"from='{origin}' " : "";
-                var verdict = isAllowed ? "dispatch" : "access denied";
-                write($"{from}entity='{request.Caller.Entity}' cmd=[{Shown(request, asked)}]: {verdict}");
+                // A client of the admin socket has not authenticated as any entity. Ceph's daemons name it in the same way.
+                var (entity, origin) = (request.Caller.Entity, request.Caller.Origin);
+                var sender = origin is null ? $"entity='{entity}'" : $"from='{origin}' entity='admin socket'";
+                write($"{sender} cmd=[{Shown(request, asked)}]: {(isAllowed ? "dispatch" : "access denied")}");
             }
 
             return isAllowed;

@@ -78,7 +78,7 @@ public sealed class AccountabilityTests
         Assert.True(run.ExitCode == 0, run.Everything);
         var audit = (await cluster.UntilTextAsync("log last 100 info audit", "\"prefix\":\"module mode\"")).OutputText;
         Assert.Matches(@"from='admin socket pid=\d+ uid=\d+': access denied: the process belongs to module 'flagger'", audit);
-        Assert.Matches(@"from='admin socket pid=\d+ uid=\d+' entity='client\.admin' cmd=\[\{""prefix"":""module mode""", audit);
+        Assert.Matches(@"from='admin socket pid=\d+ uid=\d+' entity='admin socket' cmd=\[\{""prefix"":""module mode""", audit);
     }
 
     private static void Add(string plugins)

@@ -107,6 +107,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
             Request("pg stat", reader),
             Request("osd scrub", reader, ("who", "0")),
             Request("module reload", null, ("module", "a"), ("Password", "word"), ("url", "https://hook/T0"), ("note", "a\n")),
+            Request("module reload", CommandCaller.Local with { Origin = "admin socket pid=1 uid=0" }, ("module", "a")),
         ];
         foreach (var request in requests)
         {
@@ -117,6 +118,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
             """
             entity='client.reader' cmd=[{"prefix":"osd scrub","who":"0"}]: access denied
             entity='client.admin' cmd=[{"prefix":"module reload","module":"a","Password":"***","url":"***","note":"***"}]: dispatch
+            from='admin socket pid=1 uid=0' entity='admin socket' cmd=[{"prefix":"module reload","module":"a"}]: dispatch
             """,
             string.Join('\n', lines));
     }
