@@ -90,6 +90,23 @@ public sealed class InterpreterFileTests : IDisposable
     }
 
     [Fact]
+    public async Task A_CA_file_is_hidden_after_a_key_was_appended_to_it()
+    {
+        ProbeHost.RequireAbi(1);
+        const string Names = "ssl/certs/ca.crt ssl/certs/other.crt";
+        TestModuleHost.WriteFile($"{_folder}/ssl/certs", "", "ca.crt", Certificate);
+        TestModuleHost.WriteFile($"{_folder}/ssl/certs", "", "other.crt", Certificate);
+        await using var test = await StartAsync(Network);
+        Assert.Equal(Names, await FindReadableAsync(test, Names));
+
+        await File.AppendAllTextAsync($"{_folder}/ssl/certs/ca.crt", Key, TestContext.Current.CancellationToken);
+
+        await Eventually.SeeAsync(
+            () => FindReadableAsync(test, Names), static found => found == "ssl/certs/other.crt", "only the other CA",
+            TestContext.Current.CancellationToken);
+    }
+
+    [Fact]
     public void Python_reports_where_OpenSSL_and_the_time_zones_are()
     {
         var files = Interpreter.Find("python3", PythonPlanner.Question)!.Files;

@@ -56,7 +56,7 @@ internal sealed class SandboxWatch(HostEnvironment env, ModuleDirectory modules,
         }
     }
 
-    /// <summary>Reloads a module when a granted file was created or replaced, and has stayed the same for one interval.</summary>
+    /// <summary>Reloads a module when its granted files have changed, and have then stayed the same for one interval.</summary>
     private void FollowFiles()
     {
         foreach (var (agent, run, watched) in Runs())
@@ -68,12 +68,25 @@ internal sealed class SandboxWatch(HostEnvironment env, ModuleDirectory modules,
 
             var (files, before) = (watched.Granted.Refresh(), watched.LastSeen);
             watched.LastSeen = files;
-            if (files.IsSameAs(before) && files.NewSince(watched.Granted).FirstOrDefault(confinement.LacksRuleFor) is { } path)
+            if (files.IsSameAs(before) && FindChange(confinement, watched.Granted, files) is { } reason)
             {
                 watched.Granted = files;
-                Reload(agent, run, $"{path} was created or replaced, and its sandbox must include the new file");
+                Reload(agent, run, reason);
             }
         }
+    }
+
+    private static string? FindChange(Confinement confinement, GrantedFiles granted, GrantedFiles files)
+    {
+        if (files.NewSince(granted).FirstOrDefault(confinement.LacksRuleFor) is { } added)
+        {
+            return $"{added} was created or replaced, and its sandbox must include the new file";
+        }
+
+        bool HasOwnRule(string path) => !confinement.Rules.AllowsReading(Path.GetDirectoryName(path) ?? "/");
+        return files.WithdrawnSince(granted).FirstOrDefault(HasOwnRule) is { } withdrawn
+            ? $"{withdrawn} is no longer a CA file without a private key, and its sandbox must exclude it"
+            : null;
     }
 
     private static void Reload(ModuleAgent agent, ModuleRun run, string reason)

@@ -11,6 +11,8 @@ internal sealed class GrantedFiles(string[] paths, CaFiles certificates)
     private ImmutableArray<(string Path, Posix.FileIdentity Identity)> Files { get; } =
         [.. paths.Concat(certificates.Files).Select(static path => (path, Posix.IdentityOf(path)))];
 
+    private HashSet<string> Certificates => certificates.Files;
+
     public GrantedFiles Refresh() => new(paths, certificates.Refresh());
 
     public bool IsSameAs(GrantedFiles other) => Files.SequenceEqual(other.Files);
@@ -18,4 +20,7 @@ internal sealed class GrantedFiles(string[] paths, CaFiles certificates)
     /// <summary>The paths that now name a file which they did not name earlier.</summary>
     public IEnumerable<string> NewSince(GrantedFiles earlier) =>
         Files.Except(earlier.Files).Where(static file => file.Identity != default).Select(static file => file.Path);
+
+    /// <summary>The CA files that no longer qualify, for example because a private key was appended. A rule outlasts that.</summary>
+    public IEnumerable<string> WithdrawnSince(GrantedFiles earlier) => earlier.Certificates.Except(Certificates);
 }
