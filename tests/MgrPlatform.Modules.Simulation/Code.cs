@@ -33,6 +33,9 @@ internal enum Traits
 
     /// <summary>Its commands and its migration step make the transactions of <see cref="SimulatedBank"/>.</summary>
     Transfers = 32768,
+
+    /// <summary>It raises <see cref="World.Alarm"/> when it is notified of the OSD map.</summary>
+    WatchesOsdMap = 65536,
 }
 
 /// <summary>How a version's migration step behaves.</summary>

@@ -151,6 +151,7 @@ internal sealed class Monitors(World world)
             where term != Active
             let modules = term.Reported.Select(static module => new { name = module.Name, can_run = module.CanRun })
             select new { name = term.Manager.Name, available_modules = modules };
+        Documents.Publish("osd_map", "{}"u8.ToArray());
         Documents.Publish("mgr_map", JsonSerializer.SerializeToUtf8Bytes(new { standbys }));
     }
 

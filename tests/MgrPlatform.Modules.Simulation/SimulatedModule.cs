@@ -79,7 +79,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                     other => other.Id < run.Id && other.Code.Name == Code.Name && (world.IsSidecar || other.Term == run.Term));
                 world.History.Require(hasPredecessor, "a first run gets a command before 'start'", run);
                 break;
-            case "schedule" or "job":
+            case "schedule" or "job" or "notify":
                 world.History.Require(run.HasStarted, "a run gets background work before 'start'", run);
                 world.History.Acted(run);
                 if (method == "schedule")
@@ -162,6 +162,12 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                 await CountAsync();
                 await RaiseAlarmAsync();
                 return new { retval = 0, stdout = $"{Code.Version}", stderr = "" };
+            case "notify" when world.NotificationsFail:
+                throw new ModuleCallException(-Errno.InputOutput, "the handler is broken");
+            case "notify":
+                run.Notifications++;
+                await RaiseAlarmAsync();
+                break;
             case "shutdown":
                 await (Code.Has(Traits.SavesInShutdown) && !_servesStandby ? WriteAsync($"count.{Layout}", _count) : Task.CompletedTask);
                 return new { state = _count };
@@ -214,6 +220,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
         schedules = Code.Has(Traits.HasWork) ? new[] { new { name = "count", every = $"{SimulatedWork.ScheduleSeconds}s" } }
             : Code.Has(Traits.RaisesAlarm) ? [new { name = Code.Daily, every = "1d" }]
             : [],
+        notify_types = Code.Has(Traits.WatchesOsdMap) ? new[] { "osd_map", "clog" } : [],
         options = new[] { new { name = Code.OptionName, type = "int" } },
         exports_state = Code.Has(Traits.HandsOverState),
         imports_state = Code.Has(Traits.HandsOverState),

@@ -60,6 +60,8 @@ internal sealed class SimulatedRunner : IRunner
 
     public bool HasActed { get; set; }
 
+    public int Notifications { get; set; }
+
     public string? ShutdownReason { get; set; }
 
     public bool IsDisabledByOperator { get; set; }

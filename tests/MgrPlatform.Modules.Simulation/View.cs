@@ -33,6 +33,9 @@ internal sealed class View(World world)
         }
     }
 
+    /// <summary>For an event that changes no key or option.</summary>
+    public void Announce(BackendEvent happened) => Changed?.Invoke(happened);
+
     public void CatchUp(long commit)
     {
         while (_coming.TryPeek(out var next) && next.Commit <= commit)

@@ -75,6 +75,8 @@ internal sealed class World
 
     public bool SchedulesFail { get; set; }
 
+    public bool NotificationsFail { get; set; }
+
     /// <summary>The keys of the receipts of all transfers that have returned.</summary>
     public HashSet<string> Receipts { get; } = [];
 

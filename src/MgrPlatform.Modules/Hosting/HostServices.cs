@@ -97,6 +97,7 @@ public static class HostServices
         .AddScoped(static s => new RunReports(s.Get<IModuleBackend>()))
         .AddFeature(static s => new HealthKeeper(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<HostSignals>(), ScheduleDeclaration.IsIn))
+        .AddFeature(static s => new FirstNotifier(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddFeature(static s => new ReportCalls(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>(), s.Get<HealthKeeper>()))
         .AddFeature(static s => new ReadCalls(s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<DocumentFiles>()))

@@ -1,5 +1,7 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Data.Backend;
 using static MgrPlatform.Modules.Simulation.Scripts.Script;
 
 namespace MgrPlatform.Modules.Simulation.Scripts;
@@ -23,6 +25,13 @@ internal static class AlarmScripts
         ("a schedule that sets no checks keeps the alarm of its own run", OwnAlarmAsync),
         ("a command's alarm outlasts a reload for less than a minute", s => BrieflyAsync(s, ReloadAsync)),
         ("a command's alarm outlasts a failover for less than a minute", s => BrieflyAsync(s, FailOverAsync)),
+        ("a notification's alarm lasts after a reload", s => RaisedAgainAsync(s, ReloadAsync)),
+        ("a notification's alarm lasts after a crash", s => RaisedAgainAsync(s, static s => s.RestartAsync())),
+        ("a notification's alarm lasts after a failover", s => RaisedAgainAsync(s, FailOverAsync)),
+        ("a notification's alarm lasts until the statistics are complete", CollectingAsync),
+        ("a notification's alarm lasts while its handler fails", FailingHandlerAsync),
+        ("a notification's alarm lasts while the module cannot start", BrokenCodeAsync),
+        ("a notification's alarm ends if the next run does not raise it", NotRaisedAgainAsync),
     ];
 
     private static string Shown(Script s) => s.World.Monitors.Active?.Alarms.GetValueOrDefault(Module) ?? "";
@@ -84,6 +93,74 @@ internal static class AlarmScripts
         await KeepsAlarmAsync(s, static s => s.WaitAsync(40));
         await StaysClearAsync(s, seconds: 18);
     }
+
+    private static async Task RaisedAgainAsync(Script s, Func<Script, Task> replace)
+    {
+        await WatchAsync(s);
+        await KeepsAlarmAsync(s, replace);
+        await KeepsAlarmAsync(s, static s => s.WaitAsync(200));
+        Expect(s.Serving!.Notifications == 1, "one notification", s.Serving.Notifications);
+    }
+
+    /// <summary>The module is notified of a new map meanwhile, and sees no fault in the incomplete statistics.</summary>
+    private static async Task CollectingAsync(Script s)
+    {
+        await WatchAsync(s);
+        SetCollecting(s, true);
+        await KeepsAlarmAsync(s, FailOverAsync);
+        await KeepsAlarmAsync(s, static s => s.WaitAsync(100));
+        Expect(s.Serving!.Notifications == 0, "no early notification");
+        s.World.Alarm = "";
+        NotifyOfOsdMap(s);
+        await KeepsAlarmAsync(s, static s => s.WaitAsync(100));
+
+        SetCollecting(s, false);
+        await s.UntilAsync(() => s.Serving.Notifications == 2 && Shown(s) == "", "another notification, and no alarm", seconds: 10);
+    }
+
+    private static async Task FailingHandlerAsync(Script s)
+    {
+        await WatchAsync(s);
+        s.World.NotificationsFail = true;
+        await KeepsAlarmAsync(s, ReloadAsync);
+        await KeepsAlarmAsync(s, static s => s.WaitAsync(200));
+        (s.World.NotificationsFail, s.World.Alarm) = (false, null);
+        NotifyOfOsdMap(s);
+        await StaysClearAsync(s, seconds: 60);
+    }
+
+    private static async Task BrokenCodeAsync(Script s)
+    {
+        await WatchAsync(s);
+        s.World.Operator.Publish(s.Version(change: static code => code with { IsBroken = true }));
+        await s.WaitAsync(10);
+        s.FailOver();
+        await s.WaitAsync(200);
+        Expect(s.Serving is null && Shown(s) == Alarm, "the alarm, and no run");
+    }
+
+    private static async Task NotRaisedAgainAsync(Script s)
+    {
+        await WatchAsync(s);
+        s.World.Alarm = null;
+        await KeepsAlarmAsync(s, ReloadAsync);
+        await StaysClearAsync(s, seconds: 60);
+    }
+
+    private static async Task WatchAsync(Script s)
+    {
+        s.Traits = Traits.RaisesAlarm | Traits.WatchesOsdMap;
+        await s.SaveAsync(s.Version());
+        s.World.Alarm = Alarm;
+        NotifyOfOsdMap(s);
+        await s.WaitAsync(5);
+    }
+
+    private static void NotifyOfOsdMap(Script s) =>
+        s.Active.View.Announce(new BackendEvent.Notified(NotifyTypes.OsdMap, JsonValue.Create(""), 1));
+
+    private static void SetCollecting(Script s, bool collecting) =>
+        s.World.Monitors.Documents.Publish("stats_status", JsonSerializer.SerializeToUtf8Bytes(new { collecting }));
 
     /// <summary>Afterwards the module sets no checks, like one that only reports problems.</summary>
     private static async Task RaiseAsync(Script s, Func<Script, Task<CommandResult>>? raise = null, double settleSeconds = 5)

@@ -20,8 +20,9 @@ public sealed class GreeterTests
         Assert.Equal("v1 hello Ada", (await SuccessAsync(test, prefix, ("person", "Ada"))).OutputText);
         Assert.Equal("17", (await SuccessAsync(test, $"{prefix} epoch")).OutputText);
 
+        await test.UntilAsync(module, _ => test.CallAsync($"{prefix} seen").Result.OutputText == "1", "notified at its start");
         test.Backend.Publish("osd_map", """{"epoch": 18}""");
-        await test.UntilAsync(module, _ => test.CallAsync($"{prefix} seen").Result.OutputText != "0", "notified");
+        await test.UntilAsync(module, _ => test.CallAsync($"{prefix} seen").Result.OutputText == "2", "notified of the change");
         Assert.Equal("18", (await SuccessAsync(test, $"{prefix} epoch")).OutputText);
     }
 

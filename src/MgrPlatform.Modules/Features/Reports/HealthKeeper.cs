@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Calls;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
 using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Runs.Declarations;
@@ -11,7 +12,7 @@ namespace MgrPlatform.Modules.Features.Reports;
 /// <summary>
 /// The health checks of modules. They outlive the run and the manager that set them, because the end of a run does not end their cause.
 /// Such <i>inherited</i> checks stay until the module sets checks again or is disabled. Otherwise those of a schedule end with its next
-/// successful run, and the others within a minute. Thread-safe.
+/// successful run, and the others within a minute. None ends before the new run has had its <see cref="FirstNotifications"/>. Thread-safe.
 /// </summary>
 internal sealed class HealthKeeper(
     HostEnvironment env, ModuleDirectory modules, HostSignals signals, Func<ModuleDeclarations, string, bool> declaresSchedule)
@@ -70,10 +71,13 @@ internal sealed class HealthKeeper(
             ImmutableArray<string> SchedulesOf(string code) =>
                 running.IsEmpty ? entry.Checks.FirstOrDefault(raised => raised.Code == code)?.Schedules ?? [] : running;
 
+            var inherited = entry is { InheritedAt: null } && entry.Run == caller.Run ? entry.Kept : entry.Checks;
+            var keeps = !caller.Plugin.IsCephPlugin && IsCatchingUp(entry.Module, caller.Run);
+            entry.Kept = keeps ? inherited.RemoveAll(raised => checks.ContainsKey(raised.Code)) : [];
             (entry.Run, entry.InheritedAt, entry.ExceededLimit) = (caller.Run, null, exceededLimit);
             entry.EndsWithHost = caller.Plugin.IsCephPlugin;
-            Change(entry, checks.Select(pair => new RaisedCheck(
-                pair.Key, pair.Value, advice.GetValueOrDefault(pair.Key), SchedulesOf(pair.Key))));
+            Change(entry, entry.Kept.Concat(checks.Select(pair => new RaisedCheck(
+                pair.Key, pair.Value, advice.GetValueOrDefault(pair.Key), SchedulesOf(pair.Key)))));
         }
     }
 
@@ -116,7 +120,7 @@ internal sealed class HealthKeeper(
         {
             if (_entries.GetValueOrDefault(module) is { InheritedAt: null } entry && entry.Run == run)
             {
-                entry.InheritedAt = env.Clock();
+                (entry.InheritedAt, entry.Kept) = (env.Clock(), []);
                 Expire(entry);
             }
         }
@@ -167,10 +171,20 @@ internal sealed class HealthKeeper(
         return entry;
     }
 
+    /// <summary>Such a run may not have seen the cause of an inherited check yet. One that is loading has declared nothing yet.</summary>
+    private bool IsCatchingUp(string module, int number) =>
+        modules.Find(module) is { } agent && (!agent.Runs.TryFind(number, out var run) || FirstNotifications.AreUnanswered(run));
+
     private void Expire(Entry entry)
     {
         if (entry.InheritedAt is not { } since)
         {
+            if (!entry.Kept.IsEmpty && !IsCatchingUp(entry.Module, entry.Run!.Value))
+            {
+                Change(entry, entry.Checks.Except(entry.Kept));
+                entry.Kept = [];
+            }
+
             return;
         }
 
@@ -182,6 +196,12 @@ internal sealed class HealthKeeper(
             }
 
             return;
+        }
+
+        // The minute counts from the notifications, because a handler may leave the evaluation to 'serve'.
+        if (!entry.Checks.IsEmpty && FirstNotifications.AreDue(modules.Find(entry.Module)))
+        {
+            entry.InheritedAt = since = env.Clock();
         }
 
         // Code that does not run yet, or has failed, has not dropped a schedule.
@@ -217,6 +237,9 @@ internal sealed class HealthKeeper(
     private sealed record Entry(string Module, HealthWriter Writer)
     {
         public ImmutableArray<RaisedCheck> Checks { get; set; } = [];
+
+        /// <summary>The inherited ones among <see cref="Checks"/> that the run has left out while it was catching up.</summary>
+        public ImmutableArray<RaisedCheck> Kept { get; set; } = [];
 
         public ImmutableArray<RaisedCheck> ChecksToStore => EndsWithHost ? [] : Checks;
 

@@ -76,7 +76,35 @@ internal sealed class NotificationPump(
         }
 
         cancellationToken.ThrowIfCancellationRequested();
-        return state.WasHandled;
+        lock (state)
+        {
+            return state.LastHandled > 0;
+        }
+    }
+
+    /// <summary>From now on, <see cref="HasCaughtUp"/> waits for the next notification of this declared type.</summary>
+    /// <param name="notified">That notification; null if the backend has yet to announce one.</param>
+    public void CatchUp(string type, BackendEvent.Notified? notified)
+    {
+        var state = _types[type];
+        lock (state)
+        {
+            state.Awaited = state.Sent + 1;
+            if (notified is not null)
+            {
+                Offer(notified);
+            }
+        }
+    }
+
+    /// <summary>Whether the run has replied to a notification that was sent after <see cref="CatchUp"/>.</summary>
+    public bool HasCaughtUp(string type, bool mustSucceed)
+    {
+        var state = _types[type];
+        lock (state)
+        {
+            return (mustSucceed ? state.LastHandled : state.LastReplied) >= state.Awaited;
+        }
     }
 
     /// <summary>While it is paused, notifications wait as they do for a busy module.</summary>
@@ -132,6 +160,7 @@ internal sealed class NotificationPump(
     private void Send(TypeState state, BackendEvent.Notified notified)
     {
         state.SentAt = time.GetTimestamp();
+        state.Sent++;
         var call = runner.Begin("notify", writer =>
         {
             writer.WriteString("type", notified.Type);
@@ -147,7 +176,10 @@ internal sealed class NotificationPump(
         try
         {
             await call.Reply;
-            state.WasHandled = true;
+            lock (state)
+            {
+                state.LastHandled = state.Sent;
+            }
         }
         catch (ModuleCallException error)
         {
@@ -164,7 +196,7 @@ internal sealed class NotificationPump(
 
         lock (state)
         {
-            state.SentAt = null;
+            (state.SentAt, state.LastReplied) = (null, state.Sent);
             if (state.Waiting.TryDequeue(out var next))
             {
                 Send(state, next);
@@ -178,7 +210,14 @@ internal sealed class NotificationPump(
 
         public TaskCompletionSource FirstReply { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public bool WasHandled { get; set; }
+        /// <summary>How many were sent. The following are numbers of notifications in that order.</summary>
+        public long Sent { get; set; }
+
+        public long LastReplied { get; set; }
+
+        public long LastHandled { get; set; }
+
+        public long Awaited { get; set; } = long.MaxValue;
 
         public long? SentAt { get; set; }
 
