@@ -196,8 +196,14 @@ internal sealed class Operator(World world)
         {
             if (world.Monitors.Active is { IsEnding: false } term)
             {
-                var seen = order is Order.Rollback ? Inspector.VersionOf(await Inspector.ReadInfoAsync(term, order.Module)) : null;
-                var attempt = new Attempt(order!, term, seen);
+                if (order is Order.Rollback { From: null } rollback)
+                {
+                    var seen = Inspector.VersionOf(await Inspector.ReadInfoAsync(term, order.Module));
+                    order = rollback with { From = world.Versions.GetValueOrDefault($"{seen}") };
+                    command = order.ToJson();
+                }
+
+                var attempt = new Attempt(order!, term);
                 world.History.Note($"sending {command.ToJsonString()}");
                 model?.Sent(attempt);
                 var reply = term.ExecuteAsync(command, input, id, term.Ending);

@@ -92,7 +92,7 @@ public sealed class TravellingModuleTests : IAsyncDisposable
         const string Fields = """ "store_version": 2, "capabilities": {"store": ["*"]} """;
         var second = await File.ReadAllBytesAsync(TestPackage.Make(Cluster.Folder, "2.0.0", more: Step, fields: Fields), Token);
         const string Upgrade = """{"prefix": "module upgrade", "module": "hello", "grant": true, "option": ["log_level=info"]}""";
-        const string Rollback = """{"prefix": "module rollback", "module": "hello", "restore_data": true}""";
+        const string Rollback = """{"prefix": "module rollback", "module": "hello", "from": "2.0.0", "restore_data": true}""";
 
         Assert.Equal(original, await InterruptAsync("""{"prefix": "module import", "module": "hello"}""", original, "1.0.0"));
         var migrated = await InterruptAsync(Upgrade, second, "2.0.0");
@@ -164,7 +164,7 @@ public sealed class TravellingModuleTests : IAsyncDisposable
         await StepAsync($"module upgrade hello --grant -i {Package("2.0.0")} --watch-seconds 1", kills);
         await UntilAllHaveAsync("2.0.0");
         await UntilRepliedAsync("2.0.0");
-        await StepAsync("module rollback hello", kills);
+        await StepAsync("module rollback hello --from 2.0.0", kills);
         await UntilAllHaveAsync("1.0.0");
         await UntilRepliedAsync("1.0.0");
 

@@ -1,8 +1,7 @@
 namespace MgrPlatform.Modules.Simulation.Model;
 
 /// <summary>One transmission of a command to one manager.</summary>
-/// <param name="SeenVersion">What <c>module info</c> showed as installed just before it; null if that failed.</param>
-internal sealed record Attempt(Order Order, Term Term, int? SeenVersion)
+internal sealed record Attempt(Order Order, Term Term)
 {
     /// <summary>Its place in <see cref="Expectation.Acted"/>.</summary>
     public ulong Bit { get; set; }

@@ -48,7 +48,7 @@ internal sealed record Expectation
     public IEnumerable<Expectation> Apply(Attempt attempt) => attempt.Order switch
     {
         Order.Upgrade upgrade => Upgrade(upgrade, attempt.Bit),
-        Order.Rollback rollback => RollBack(rollback, attempt),
+        Order.Rollback rollback => RollBack(rollback),
         Order.Import import => Import(import, attempt),
         _ => [this with { Option = null, Data = StoreContent.Empty, Copies = null, Migration = null, Imported = 0 }],
     };
@@ -148,19 +148,10 @@ internal sealed record Expectation
         return (upgraded with { IsWatched = true, Undone = null, Upgraded = Upgraded | bit }).FitData(order);
     }
 
-    private IEnumerable<Expectation> RollBack(Order.Rollback order, Attempt attempt)
-    {
-        if (Installed?.Previous is not { } previous)
-        {
-            return [];
-        }
-
-        var meant = order.From?.Version ?? attempt.SeenVersion ?? Installed.Code.Version;
-        var isOvertaken = order.From is null && Undone is not null;
-        return meant != Installed.Code.Version || isOvertaken
-            ? []
-            : (WithPreviousOption() with { Installed = new Package(previous.Code), IsWatched = false, Undone = null }).FitData(order);
-    }
+    private IEnumerable<Expectation> RollBack(Order.Rollback order) =>
+        Installed?.Previous is { } previous && order.From?.Version == Installed.Code.Version
+            ? (WithPreviousOption() with { Installed = new Package(previous.Code), IsWatched = false, Undone = null }).FitData(order)
+            : [];
 
     private IEnumerable<Expectation> Import(Order.Import order, Attempt attempt)
     {

@@ -18,7 +18,6 @@ internal sealed class OperatorModel(World world, string module)
     private HashSet<Expectation> _states = [new()];
     private List<StoreContent> _redundantCopies = [];
     private int _namedEvictions;
-    private bool _mayHaveFailedUpgrade;
 
     /// <summary>After a violation, the model no longer knows what to expect.</summary>
     public bool HasFailed => _states.Count == 0;
@@ -71,7 +70,6 @@ internal sealed class OperatorModel(World world, string module)
         }
 
         _open.Add(attempt);
-        _mayHaveFailedUpgrade |= attempt.Order is Order.Upgrade;
         if (attempt.Order is Order.Import import)
         {
             _pastKeys.Add(import.Data.Keys);
@@ -111,9 +109,6 @@ internal sealed class OperatorModel(World world, string module)
             Require(MayFail, "a command fails without a cause", detail);
         }
 
-        _mayHaveFailedUpgrade = order is Order.Upgrade
-            ? !reply.OutputText.Contains("has replaced", StringComparison.Ordinal) || _open.Count > 1
-            : _mayHaveFailedUpgrade;
         Close(attempt.Bit);
         if (order is Order.Upgrade upgrade && !isRefusal && (claimsEffect || !attempt.HasMetFailure))
         {
@@ -126,7 +121,6 @@ internal sealed class OperatorModel(World world, string module)
             ? state.Installed?.Code.CanFail == true || state.Undone?.CanFail == true
             : state.Apply(attempt).All(static next => next.Installed?.Code.CanFail == true)
                 || !state.AfterEvictions().Apply(attempt).Any()
-                || (order is Order.Rollback { From: null } && _mayHaveFailedUpgrade)
                 || (order is Order.Purge && world.Monitors.Enabled.Contains(module));
     }
 

@@ -63,6 +63,7 @@ internal abstract record Order(string Module)
         }
     }
 
+    /// <param name="From">If it is null, the operator names the version that <c>module info</c> shows just before the command.</param>
     public sealed record Rollback(string Module, Code? From = null) : Order(Module);
 
     public sealed record Import(string Module, byte[] File) : Order(Module)

@@ -22,8 +22,8 @@ internal static class LockScripts
         ("a resent upgrade reports its watch, and does not load the package again", ResentDuringWatchAsync),
         ("a resent rollback does not undo a later upgrade", ResentRollbackAsync),
         ("a rollback during an undo that the next manager finishes goes back once", UndoAfterFailoverAsync),
-        ("a plain rollback after an upgrade that did not load keeps the version", RollbackAfterRefusalAsync),
-        ("a rollback does not undo a version that is installed again while it waits", ReinstalledAsync),
+        ("a rollback after an upgrade that did not load keeps the version", RollbackAfterRefusalAsync),
+        ("a rollback does not undo another version that is installed while it waits", ReinstalledAsync),
         ("a package that loses its trust during the command is not committed", TrustAsync),
         ("a rollback does not load a package that is no longer trusted", UntrustedRollbackAsync),
         ("a module that is enabled while a purge waits for the lock keeps running", EnabledBeforePurgeAsync),
@@ -131,9 +131,10 @@ internal static class LockScripts
         var second = s.Version();
         await s.InstallAsync(s.Version(), second);
         var attempt = s.Hold(@"mgr.y: read mgr/\.changes/notes/\S+");
-        await s.FailOverAtAsync("rm mgr/notes/layout", new Order.Upgrade(s.FailingMigration(storeVersion: 2)) { IsSentOnce = true });
+        var third = s.FailingMigration(storeVersion: 2);
+        await s.FailOverAtAsync("rm mgr/notes/layout", new Order.Upgrade(third) { IsSentOnce = true });
         await s.ReachAsync(attempt);
-        var rollback = s.Send(new Order.Rollback(Module));
+        var rollback = s.Send(new Order.Rollback(Module, From: third));
         await s.ReleaseLaterAsync(attempt);
         await s.ReplyAsync(rollback);
         await s.SettleAsync(second);
@@ -143,8 +144,9 @@ internal static class LockScripts
     {
         var (first, second) = (s.Version(), s.Version());
         await s.InstallAsync(first, second);
-        await s.FailAsync(new Order.Upgrade(s.Version(change: static code => code with { IsBroken = true })), Errno.Invalid);
-        await s.FailAsync(new Order.Rollback(Module), Errno.Stale);
+        var broken = s.Version(change: static code => code with { IsBroken = true });
+        await s.FailAsync(new Order.Upgrade(broken), Errno.Invalid);
+        await s.FailAsync(new Order.Rollback(Module, From: broken), Errno.Stale);
         await s.SettleAsync(second);
         await s.SucceedAsync(new Order.Rollback(Module) { From = second });
         await s.SettleAsync(first);

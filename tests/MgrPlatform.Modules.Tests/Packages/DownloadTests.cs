@@ -30,7 +30,7 @@ public sealed class DownloadTests : IDisposable
 
         await host.AskAsync("module trust rm ops");
         await host.AskAsync("module upgrade hello", host.Package("2.0.0"));
-        await host.AskAsync("module rollback hello");
+        await host.AskAsync("module rollback hello --from 2.0.0");
         await host.AskAsync("module trust require on");
 
         await PackageServer.RespondAsync(request, "200 OK", await File.ReadAllBytesAsync(path, Token));

@@ -50,7 +50,7 @@ public sealed class InstallTests
             await host.AskAsync("module install", host.Package("1.0.0", 100_000)));
         Assert.Equal("hello 1.0.0 was installed already and runs", await host.AskAsync("module install", host.Package("1.0.0", 100_000)));
         Assert.Equal(2, host.Pieces.Count);
-        await host.RefusesAsync("module rollback hello", null, "is the first version");
+        await host.RefusesAsync("module rollback hello --from 1.0.0", null, "keeps no version before hello 1.0.0");
         await host.RefusesAsync("module install", host.Package("2.0.0"), "'ceph module upgrade hello -i FILE' replaces it");
         await host.RefusesAsync("module upgrade hello", host.Package("1.0.0"), "raise the version");
         await host.RefusesAsync("module upgrade other", host.Package("2.0.0"), "a package of 'hello', not of 'other'");
@@ -60,8 +60,8 @@ public sealed class InstallTests
         Assert.Equal(("2.0.0", 2), (await host.AskAsync("hello"), host.Test.Module("hello").Runs));
         Assert.Matches(@"hello +python +running .* 2\.0\.0", await host.AskAsync("module ls"));
 
-        await host.AskAsync("module rollback hello");
-        await host.AskAsync("module rollback hello");
+        await host.AskAsync("module rollback hello --from 2.0.0");
+        await host.AskAsync("module rollback hello --from 2.0.0");
         Assert.Equal(("1.0.0", 2), (await host.AskAsync("hello"), host.Pieces.Count));
 
         await host.AskAsync("module remove hello");

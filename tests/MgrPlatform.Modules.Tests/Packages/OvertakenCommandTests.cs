@@ -16,7 +16,7 @@ public sealed class OvertakenCommandTests
             if ($"{command["prefix"]}" == CommandDescriptions.Prefix)
             {
                 host.Test.Backend.Monitors = monitors;
-                host.AskAsync("module rollback hello").GetAwaiter().GetResult();
+                host.AskAsync("module rollback hello --from 2.0.0").GetAwaiter().GetResult();
             }
 
             return monitors(command, input);

@@ -27,10 +27,10 @@ public sealed class ReplacedDataTests
         {
             var record = StoreVersionRecord.Records.Find(host.Test.Backend.Store, "hello").Value! with { AcceptsUndo = false };
             await StoreVersionRecord.Records.PutAsync(host.Test.Backend, "hello", record, Token);
-            Assert.Equal(-Errno.PermissionDenied, (await host.SayAsync("module rollback hello")).Code);
+            Assert.Equal(-Errno.PermissionDenied, (await host.SayAsync("module rollback hello --from 2.0.0")).Code);
         }
 
-        await host.AskAsync($"module rollback hello{flag}");
+        await host.AskAsync($"module rollback hello{flag} --from 2.0.0");
 
         Assert.Equal("city", await KeysAsync(host));
         Assert.Equal(("city", "city moved"), (await KeysAsync(host, " --copy 1"), await KeysAsync(host, " --copy 2")));
@@ -88,7 +88,7 @@ public sealed class ReplacedDataTests
     {
         await using var host = await StartAsync();
         await host.AskAsync("module upgrade hello", Second(host, "def migrate_store(self, old): self.set_store('precious', 'yes')"));
-        await host.AskAsync("module rollback hello --restore-data");
+        await host.AskAsync("module rollback hello --restore-data --from 2.0.0");
         var reply = "";
         for (var attempt = 0; attempt < 3; attempt++)
         {

@@ -38,7 +38,7 @@ public sealed class ReviewTests
         Assert.Equal(("1.0.0", 1), (await host.AskAsync("hello"), host.Pieces.Count));
 
         Assert.Equal($"hello 2.0.0 has replaced 1.0.0 and runs\n{Widening}", await host.AskAsync("module upgrade hello --grant", wide));
-        await host.RefusesAsync("module rollback hello", null, "--grant\nChanges from 2.0.0:\n  + documents: df");
+        await host.RefusesAsync("module rollback hello --from 2.0.0", null, "--grant\nChanges from 2.0.0:\n  + documents: df");
         var module = new CommandCaller("mgr.x.rest", static asked => asked.Prefix is "module rollback" or "module reload");
         var rollback = new JsonObject { ["prefix"] = "module rollback", ["module"] = "hello", ["grant"] = true };
         var refused = await host.Test.Host.ExecuteAsync(new CommandRequest(rollback, default, module), Token);
@@ -49,7 +49,7 @@ public sealed class ReviewTests
         var reload = new JsonObject { ["prefix"] = "module reload", ["module"] = "hello", ["no_data_copy"] = true };
         refused = await host.Test.Host.ExecuteAsync(new CommandRequest(reload, default, module), Token);
         Assert.StartsWith("mgr.x.rest may not use --no-data-copy", refused.Status, StringComparison.Ordinal);
-        await host.AskAsync("module rollback hello --grant");
+        await host.AskAsync("module rollback hello --grant --from 2.0.0");
         Assert.Equal("1.0.0", await host.AskAsync("hello"));
     }
 
@@ -95,7 +95,7 @@ public sealed class ReviewTests
         await host.AskAsync("module install", first);
         await host.RefusesAsync("module upgrade hello", second, "would run without a sandbox");
         await host.AskAsync("module upgrade hello --grant", second);
-        await host.AskAsync("module rollback hello");
+        await host.AskAsync("module rollback hello --from 2.0.0");
         Assert.Equal("1.0.0", await host.AskAsync("hello"));
     }
 

@@ -17,6 +17,7 @@ public sealed class RollbackFromTests
         Assert.Matches("from 2.0.0 to 1.0.0 and runs", await host.AskAsync("module rollback hello --from 2.0.0"));
 
         Assert.Matches("already rolled back to 1.0.0", await host.AskAsync("module rollback hello --from 2.0.0"));
+        await host.RefusesAsync("module rollback hello --from 1.0.0", null, "keeps no version before hello 1.0.0");
         Assert.Equal("1.0.0", await host.AskAsync("hello"));
     }
 
@@ -28,14 +29,13 @@ public sealed class RollbackFromTests
         await host.RefusesAsync("module upgrade hello --watch-seconds 600", failing, "2.0.0 was restored");
 
         Assert.Matches("already rolled back to 2.0.0; nothing was changed", await host.AskAsync("module rollback hello --from 3.0.0"));
-        Assert.Matches("nothing was changed; to go back to 1.0.0, run .* --from 2.0.0", await host.AskAsync("module rollback hello"));
 
         Assert.Equal("2.0.0", await host.AskAsync("hello"));
         Assert.Matches("from 2.0.0 to 1.0.0", await host.AskAsync("module rollback hello --from 2.0.0"));
     }
 
     [Fact]
-    public async Task A_plain_rollback_during_an_automatic_one_changes_nothing()
+    public async Task A_rollback_during_an_automatic_one_changes_nothing()
     {
         await using var host = await StartAsync();
         var hold = Path.Combine(host.Test.Folder, "hold");
@@ -43,7 +43,7 @@ public sealed class RollbackFromTests
         var upgrade = host.SayAsync("module upgrade hello --watch-seconds 600", failing);
         await Eventually.SeeAsync(() => File.Exists($"{hold}.seen"), static exists => exists, "restoring", CancellationToken.None);
 
-        var rollback = host.AskAsync("module rollback hello");
+        var rollback = host.AskAsync("module rollback hello --from 3.0.0");
         File.Delete(hold);
 
         Assert.Matches("already rolled back to 2.0.0", await rollback);

@@ -68,7 +68,7 @@ public sealed class RollbackRaceTests
     {
         var hold = HoldFile(host);
         await File.WriteAllTextAsync(hold, "", Token);
-        var rollback = host.SayAsync("module rollback hello");
+        var rollback = host.SayAsync("module rollback hello --from 2.0.0");
         await Eventually.SeeAsync(() => File.Exists($"{hold}.seen"), static exists => exists, "loading", Token);
         await meanwhile();
         File.Delete(hold);

@@ -102,7 +102,7 @@ public sealed class SourceAndTrustTests
 
         await host.RefusesAsync("module upgrade hello", host.Package("3.0.0"), "the package has no signature");
         await host.AskAsync("module upgrade hello", second);
-        await host.AskAsync("module rollback hello");
+        await host.AskAsync("module rollback hello --from 2.0.0");
         await host.AskAsync("module upgrade hello", shipped);
         await host.AskAsync("module trust require on");
         await host.RefusesAsync("module upgrade hello", shipped, "signed packages only");
@@ -134,7 +134,7 @@ public sealed class SourceAndTrustTests
         await host.AskAsync("module upgrade hello", host.Package("2.0.0"));
         await host.AskAsync("module trust require on");
 
-        await host.RefusesAsync("module rollback hello", null, "and install that file");
+        await host.RefusesAsync("module rollback hello --from 2.0.0", null, "and install that file");
     }
 
     [Fact]

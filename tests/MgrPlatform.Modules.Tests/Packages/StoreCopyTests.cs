@@ -38,10 +38,10 @@ public sealed class StoreCopyTests
         await using var host = await StartAsync();
         var second = Second(host, Moves + "\n    def serve(self): self.set_store('new', 'yes'); 1 / 0");
         await host.RefusesAsync("module upgrade hello --watch-seconds 600", second, "module rollback hello --restore-data");
-        await host.RefusesAsync("module rollback hello", null, "--restore-data to restore its copy (version 1, 1 key(s)");
-        await host.RefusesAsync("module rollback hello", null, "which reverts 3 key(s)");
+        await host.RefusesAsync("module rollback hello --from 2.0.0", null, "--restore-data to restore its copy (version 1, 1 key(s)");
+        await host.RefusesAsync("module rollback hello --from 2.0.0", null, "which reverts 3 key(s)");
 
-        var rollback = await host.SayAsync("module rollback hello --restore-data");
+        var rollback = await host.SayAsync("module rollback hello --restore-data --from 2.0.0");
 
         Assert.Matches("to 1.0.0 and runs", rollback.OutputText);
         Assert.Contains("which reverts 3 key(s)", rollback.Status, StringComparison.Ordinal);
@@ -59,7 +59,7 @@ public sealed class StoreCopyTests
         await using var host = await StartAsync();
         await host.RefusesAsync("module upgrade hello", Second(host, Moves + "; 1 / 0"), "has not finished");
 
-        await host.AskAsync("module rollback hello");
+        await host.AskAsync("module rollback hello --from 2.0.0");
 
         Assert.Equal(("1.0.0", 1, Old), await StateAsync(host));
     }
@@ -80,7 +80,7 @@ public sealed class StoreCopyTests
         await host.AskAsync("module upgrade hello", Second(host, Moves));
         host.Pieces[CopyPieces(host).Single()] = [1, 2, 3];
 
-        await host.RefusesAsync("module rollback hello --restore-data", null, "is damaged");
+        await host.RefusesAsync("module rollback hello --restore-data --from 2.0.0", null, "is damaged");
 
         Assert.Equal(("2.0.0", 2, "town=Zürich"), await StateAsync(host));
     }
@@ -97,7 +97,7 @@ public sealed class StoreCopyTests
         await host.AskAsync("module upgrade hello --no-data-copy", second);
 
         Assert.Equal(("2.0.0", 2, "town=Zürich"), await StateAsync(host));
-        await host.RefusesAsync("module rollback hello --restore-data", null, "no copy of the data has version 1");
+        await host.RefusesAsync("module rollback hello --restore-data --from 2.0.0", null, "no copy of the data has version 1");
     }
 
     [Theory]
@@ -110,7 +110,7 @@ public sealed class StoreCopyTests
         await host.AskAsync("module upgrade hello --force", host.Package("1.0.0"));
         var before = Copies(host).Length;
 
-        await host.AskAsync($"module rollback hello --grant{rollbackFlag}");
+        await host.AskAsync($"module rollback hello --grant{rollbackFlag} --from 1.0.0");
 
         Assert.Equal(rollbackFlag.Length == 0 ? before + 1 : before, Copies(host).Length);
     }
@@ -159,7 +159,7 @@ public sealed class StoreCopyTests
             await host.AskAsync("module import hello", file);
         }
 
-        await host.AskAsync("module rollback hello --restore-data");
+        await host.AskAsync("module rollback hello --restore-data --from 2.0.0");
 
         Assert.Equal(("1.0.0", 1, Old), await StateAsync(host));
     }
@@ -170,7 +170,7 @@ public sealed class StoreCopyTests
         await using var host = await StartAsync();
         await host.AskAsync("module upgrade hello", host.Package("1.1.0"));
 
-        var result = await host.SayAsync("module rollback hello --restore-data");
+        var result = await host.SayAsync("module rollback hello --restore-data --from 1.1.0");
 
         Assert.Contains("--restore-data has no effect", result.Status, StringComparison.Ordinal);
     }
@@ -180,9 +180,9 @@ public sealed class StoreCopyTests
     {
         await using var host = await StartAsync();
         await host.AskAsync("module upgrade hello", Second(host, Moves));
-        await host.AskAsync("module rollback hello --force");
+        await host.AskAsync("module rollback hello --force --from 2.0.0");
 
-        var result = await host.SayAsync("module rollback hello --restore-data");
+        var result = await host.SayAsync("module rollback hello --restore-data --from 2.0.0");
 
         Assert.Contains("--restore-data has no effect", result.Status, StringComparison.Ordinal);
     }
@@ -192,10 +192,11 @@ public sealed class StoreCopyTests
     {
         await using var host = await StartAsync();
         await host.AskAsync("module upgrade hello", Second(host, Moves));
-        Assert.DoesNotContain("older", (await host.SayAsync("module rollback hello --restore-data")).Status, StringComparison.Ordinal);
+        var first = await host.SayAsync("module rollback hello --restore-data --from 2.0.0");
+        Assert.DoesNotContain("older", first.Status, StringComparison.Ordinal);
         await host.AskAsync("module upgrade hello --no-data-copy", Second(host, Moves));
 
-        var result = await host.SayAsync("module rollback hello --restore-data");
+        var result = await host.SayAsync("module rollback hello --restore-data --from 2.0.0");
 
         Assert.Contains("warning: that copy may be older than the last migration", result.Status, StringComparison.Ordinal);
     }

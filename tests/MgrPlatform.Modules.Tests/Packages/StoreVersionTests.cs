@@ -31,7 +31,7 @@ public sealed class StoreVersionTests
         Assert.Equal(("2.0.0", 2, "1"), await StateAsync(host));
         Assert.Matches("Stored data: +version 2\n", await host.AskAsync("module info hello --format plain"));
 
-        await host.RefusesAsync("module rollback hello", null, Conflict);
+        await host.RefusesAsync("module rollback hello --from 2.0.0", null, Conflict);
         await host.RefusesAsync("module upgrade hello", host.Package("1.0.0"), Conflict);
         await host.RefusesAsync("module upgrade hello --dry-run", host.Package("1.0.0"), Conflict);
         Assert.Matches("to 1.0.0 and runs", await host.AskAsync("module rollback hello --force --from 2.0.0"));
@@ -63,7 +63,7 @@ public sealed class StoreVersionTests
         await host.RefusesAsync("module upgrade hello", Package(host, 2, BrokenStep), "to version 2 has not finished");
 
         Assert.Matches("the migration from 1 has not finished", await host.AskAsync("module info hello --format plain"));
-        await host.AskAsync("module rollback hello --force");
+        await host.AskAsync("module rollback hello --force --from 2.0.0");
         Assert.Equal(("1.0.0", 1, null), await StateAsync(host));
     }
 
@@ -77,7 +77,7 @@ public sealed class StoreVersionTests
         var upgrade = host.SayAsync("module upgrade hello --watch-seconds 600", Package(host, 2, Waits));
         await host.Test.Backend.UntilAsync(static backend => backend.Store.ContainsKey(Steps), "in the step", Eventually.Limit);
 
-        var rollback = host.AskAsync("module rollback hello --force");
+        var rollback = host.AskAsync("module rollback hello --force --from 2.0.0");
         await Eventually.SeeAsync(
             () => host.Test.Host.FindAgent("hello")!.Snapshot.IsSuspending, static waits => waits, "waiting for the step", Token);
         host.Test.Backend.SetStore(["mgr/hello/go"], "yes");
@@ -93,13 +93,13 @@ public sealed class StoreVersionTests
     {
         var first = await StartAsync();
         await first.AskAsync("module upgrade hello", Package(first, 2));
-        await first.AskAsync("module rollback hello --force");
+        await first.AskAsync("module rollback hello --force --from 2.0.0");
         await first.DisposeAsync();
         first.Test.Backend.SetStore([Key], """{"format":1,"version":2}"""); // As if the manager had died before it lowered this.
         await using var next = await PackageHost.StartAsync(first);
         Assert.NotEqual(ModuleState.Running, next.Test.Module("hello").State);
 
-        await next.AskAsync("module rollback hello --force");
+        await next.AskAsync("module rollback hello --force --from 2.0.0");
 
         Assert.Equal(("1.0.0", 1, "1"), await StateAsync(next));
     }

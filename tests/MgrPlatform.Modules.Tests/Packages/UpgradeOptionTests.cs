@@ -31,7 +31,7 @@ public sealed class UpgradeOptionTests
         Assert.Equal("365", host.Test.Backend.Store["mgr/hello/migrated"]);
         await ServedAsync(host, "7;365;");
         Assert.Equal([$"{Days}=365"], Options(host));
-        await host.AskAsync("module rollback hello --restore-data");
+        await host.AskAsync("module rollback hello --restore-data --from 2.0.0");
         await ServedAsync(host, "7;7;");
         Assert.Equal([$"{Days}=7", "mgr/hello/log_level=info"], Options(host));
     }
@@ -43,7 +43,7 @@ public sealed class UpgradeOptionTests
         await host.AskAsync("module upgrade hello --option days=30 --option hosts=a", Package(host, "1.1.0"));
         await host.Test.Backend.SetOptionAsync(Days, "365", TestContext.Current.CancellationToken);
 
-        var result = await host.SayAsync("module rollback hello");
+        var result = await host.SayAsync("module rollback hello --from 1.1.0");
 
         await ServedAsync(host, "7;30;365;");
         Assert.Equal([$"{Days}=365", "mgr/hello/log_level=info"], Options(host));
@@ -65,7 +65,7 @@ public sealed class UpgradeOptionTests
         Assert.InRange(host.Test.Backend.Store[Record].Length, Length, MaxRecordLength);
         await StoredAsync(host, next, Hosts);
         await host.Test.Backend.SetOptionAsync(Hosts, isChanged ? changed : next, TestContext.Current.CancellationToken);
-        var result = await host.SayAsync("module rollback hello");
+        var result = await host.SayAsync("module rollback hello --from 1.1.0");
         Assert.Contains(isChanged ? "keep their values: hosts" : "previous values again: hosts", result.Status, StringComparison.Ordinal);
         await StoredAsync(host, isChanged ? changed : old, Hosts);
     }
@@ -84,7 +84,7 @@ public sealed class UpgradeOptionTests
         Assert.InRange(host.Test.Backend.Store[Record].Length, 50_000, MaxRecordLength);
         string[] keys = [.. names.Select(static name => $"mgr/hello/{name}")];
         await StoredAsync(host, new string('b', 100), keys);
-        await host.AskAsync("module rollback hello");
+        await host.AskAsync("module rollback hello --from 1.1.0");
         await StoredAsync(host, new string('a', 100), keys);
     }
 

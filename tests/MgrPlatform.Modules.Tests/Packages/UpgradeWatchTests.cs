@@ -143,7 +143,7 @@ public sealed class UpgradeWatchTests : IDisposable
         await UntilRepliesAsync(host, "2.0.0");
         await host.RefusesAsync("module upgrade hello --dry-run", host.Package("3.0.0"), "to 2.0.0 is still being watched");
 
-        await host.AskAsync("module rollback hello");
+        await host.AskAsync("module rollback hello --from 2.0.0");
 
         await upgrade;
         Assert.Equal(("1.0.0", 1), (await host.AskAsync("hello"), host.Pieces.Count));

@@ -13,7 +13,7 @@ namespace MgrPlatform.Modules.Tests.Remedies;
 [Trait("tier", "slow")]
 public sealed class PackageRemedyTests
 {
-    private const string Rollback = "module rollback hello";
+    private const string Rollback = "module rollback hello --from 2.0.0";
     private const string Watched = "module upgrade hello --watch-seconds 600";
     private const string Migrates = """ "store_version": 2, "capabilities": {"store": ["*"]} """;
 
@@ -34,6 +34,22 @@ public sealed class PackageRemedyTests
         await host.FollowAsync(await host.ErrorOfAsync(Rollback), PublicKey(former));
 
         await host.AskAsync(Rollback);
+        Assert.Equal("1.0.0", await host.AskAsync("hello"));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(" --restore-data")]
+    public async Task A_rollback_without_a_version_changes_nothing_and_suggests_the_whole_line(string flag)
+    {
+        await using var host = await StartAsync();
+        await host.AskAsync("module upgrade hello", host.Package("2.0.0"));
+
+        var error = await host.ErrorOfAsync($"module rollback hello{flag}");
+
+        Assert.EndsWith($"'ceph module rollback hello{flag} --from 2.0.0'", error.Trim(), StringComparison.Ordinal);
+        Assert.Equal("2.0.0", await host.AskAsync("hello"));
+        await host.FollowAsync(error);
         Assert.Equal("1.0.0", await host.AskAsync("hello"));
     }
 

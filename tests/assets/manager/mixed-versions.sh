@@ -151,7 +151,7 @@ step "an old manager on the new monitor"
 fail_over_and_back "$old" "$new"
 
 step "the previous package is still stored"
-ceph module rollback keeper
+ceph module rollback keeper --from 2.0.0
 says "1.0.0 $round-sample kept" ceph keeper work pool0
 dev_down
 step passed

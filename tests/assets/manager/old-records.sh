@@ -18,7 +18,7 @@ if [[ $(tar -xzOf keeper-2.0.0.mgrp keeper/plugin.json) != *urn:mgrp:level:0.[67
   write_state
 
   step "the previous package is still stored"
-  ceph module rollback keeper
+  ceph module rollback keeper --from 2.0.0
   says "1.0.0 $round-sample kept" ceph keeper work pool0
 else
   step "the module is refused, because the old version's pack has recorded an old level"

@@ -53,10 +53,10 @@ class Probe(Subject):
         self._change_version(version, "module upgrade", data=self._package(version), watch_seconds=0, grant=True)
 
     def roll_back(self) -> None:
-        previous = until_accepted(self._installed)["previous_version"]
-        if not previous:
+        installed = until_accepted(self._installed)
+        if not installed["previous_version"]:
             raise Refused("there is no previous version")
-        self._change_version(previous, "module rollback")
+        self._change_version(installed["previous_version"], "module rollback", **{"from": installed["version"]})
 
     def upgrade_to_broken(self) -> None:
         """The host must restore the current version, even if this command is interrupted."""

@@ -41,7 +41,8 @@ class Server:
         self._hosts.upload("module upgrade", self._pack(folder), module=self.name, watch_seconds=0, grant=True)
 
     def roll_back(self) -> None:
-        self._hosts.run("module rollback", module=self.name, grant=True)
+        version = self._hosts.query("module info", module=self.name)["package"]["version"]
+        self._hosts.run("module rollback", module=self.name, grant=True, **{"from": version})
 
     def process(self) -> Path:
         return Path(f"/proc/{self._hosts.modules()[self.name]['pid']}")

@@ -54,14 +54,7 @@ internal sealed class PackageCommands(
     {
         var before = StoreCopyRecord.Records.List(env.Backend.Store).ToList();
         var named = Text(request, "module")?.Split('@')[0];
-        var isUpgrade = request.Prefix == "module upgrade" && !Flag(request, "dry_run");
-        var installed = isUpgrade ? PackageRecords.Installations.Find(env.Backend.Store, named!).Value?.Current : null;
         var result = await RunAsync(request, cancellationToken);
-        if (installed is not null)
-        {
-            rollback.NoteUpgrade(named!, installed, result.IsSuccess);
-        }
-
         var evictions =
             from old in before
             where old.Name == named || (named is null && request.Prefix == "module install")

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Settings;
@@ -7,39 +6,24 @@ using MgrPlatform.Modules.Runs.Sandbox;
 
 namespace MgrPlatform.Modules.Features.Distribution;
 
-/// <summary><c>module rollback</c>. It undoes only the version that its sender has named, or that was installed when it arrived.</summary>
+/// <summary><c>module rollback</c>. It undoes only the version that its sender has named.</summary>
 internal sealed class PackageRollback(
     HostEnvironment env, PackageLocks locks, PackageStore store, PackageCache cache, InstalledCode installedCode, PackageReviewer reviewer,
     PackageTrust trust, PackageTrial trial, ChangePlanner planner, PackageCommitter committer, PackageReplies replies)
 {
-    /// <summary>For each module whose last upgrade has failed on this manager, the checksum of the package that it had before.</summary>
-    private readonly ConcurrentDictionary<string, string> _failedUpgrades = new(StringComparer.Ordinal);
-
-    /// <param name="before">The package that was installed when the upgrade arrived.</param>
-    public void NoteUpgrade(string module, StoredPackage before, bool hasSucceeded)
-    {
-        _failedUpgrades.TryRemove(module, out _);
-        if (!hasSucceeded)
-        {
-            _failedUpgrades[module] = before.Sha256;
-        }
-    }
-
-    /// <param name="from">The version to undo; null for that of the last upgrade.</param>
+    /// <param name="from">The version to undo. The command's table does not require it, so that the error can name that version.</param>
     public async Task<PackageOutcome> RollBackAsync(
         string module, string? from, bool isGranted, DataPolicy policy, string? request, ClientWatch client,
         CancellationToken cancellationToken)
     {
-        // A read from the monitors would also show a commit that is in progress, which the sender cannot have seen.
-        var atArrival = PackageRecords.Installations.Find(env.Backend.Store, module).Value
+        var atArrival = (from is null ? null : PackageRecords.Installations.Find(env.Backend.Store, module).Value)
             ?? (await store.ReadAsync(client.Token)).Find(module) ?? throw PackageInstaller.NotInstalled(module);
-        if (from is null && atArrival is { RolledBackFrom: null, Previous: not null })
+        if (from is null)
         {
-            RefuseAfterFailedUpgrade(module, atArrival);
+            throw RefuseWithoutVersion(module, atArrival, isGranted, policy);
         }
 
-        var willRollBack = PackageVersion.AreSame(from ?? GuessVersionToUndo(atArrival, atArrival), atArrival.Current.Version);
-        if (willRollBack && atArrival.Previous is { } expected)
+        if (PackageVersion.AreSame(from, atArrival.Current.Version) && atArrival.Previous is { } expected)
         {
             await cache.EnsureAsync(module, expected, store, client.Token); // This may be a download, so it comes before the lock.
         }
@@ -59,7 +43,6 @@ internal sealed class PackageRollback(
                     : new PackageOutcome($"{module} was already rolled back by this command, and now has version {old.Current.Version}");
             }
 
-            from ??= GuessVersionToUndo(atArrival, old);
             if (!PackageVersion.AreSame(from, old.Current.Version) || old.Previous is not { } previous)
             {
                 return await RepeatAsync(module, old, from, policy, cancellationToken);
@@ -108,16 +91,6 @@ internal sealed class PackageRollback(
         return await replies.ConcludeAsync(outcome, change.Code, isEnabled: false, client, cancellationToken);
     }
 
-    /// <summary>
-    /// The version that a command without <c>--from</c> means. If the last change was a rollback, the sender may not know of it: a script
-    /// runs 'upgrade || rollback', or two operators react at once. It then means the version that was rolled back, unless another command
-    /// has installed that version again while this one waited for the lock.
-    /// </summary>
-    private static string GuessVersionToUndo(Installation atArrival, Installation now) =>
-        atArrival.RolledBackFrom is { } rolledBack && !PackageVersion.AreSame(rolledBack, now.Current.Version)
-            ? rolledBack
-            : atArrival.Current.Version;
-
     private static string Describe(string what, IReadOnlyCollection<string>? options) =>
         options is { Count: > 0 } ? $"note: {what}: {string.Join(", ", options.Order(StringComparer.Ordinal))}" : "";
 
@@ -125,19 +98,21 @@ internal sealed class PackageRollback(
     private static Dictionary<string, string?> Allowed(Dictionary<string, string?> options, bool isGranted) =>
         options.Where(option => isGranted || option.Key != OperatorSandbox.OptionName).ToDictionary();
 
-    private static string HowToGoFurther(string module, Installation installed) =>
-        $"to go back to {installed.Previous!.Version}, run 'ceph module rollback {module} --from {installed.Current.Version}'";
+    private static string HowToGoBack(string module, Installation installed, string flags = "") =>
+        $"to go back to {installed.Previous!.Version}, "
+            + $"run 'ceph module rollback {module}{flags} --from {ShellWords.Quote(installed.Current.Version)}'";
 
-    /// <summary>The sender probably means that upgrade. Undoing the previous one would delete the version that works.</summary>
-    private void RefuseAfterFailedUpgrade(string module, Installation installed)
+    private static CommandException NoPreviousVersion(string module, Installation installed) =>
+        new(Errno.NotFound, $"cannot roll back: the cluster keeps no version before {module} {installed.Current.Version}");
+
+    /// <summary>The sender may mean an upgrade that no manager has seen. Undoing the one before would delete the good version.</summary>
+    private static CommandException RefuseWithoutVersion(string module, Installation installed, bool isGranted, DataPolicy policy)
     {
-        if (_failedUpgrades.GetValueOrDefault(module) == installed.Current.Sha256)
-        {
-            throw new CommandException(
-                Errno.Stale,
-                $"nothing was changed, because the last upgrade of {module} has failed and left version {installed.Current.Version} "
-                    + $"installed; {HowToGoFurther(module, installed)}");
-        }
+        var flags = (isGranted ? " --grant" : "") + (policy.IsForced ? " --force" : "") + (policy.Restores ? " --restore-data" : "")
+            + (policy.SkipsCopy ? " --no-data-copy" : "");
+        return installed.Previous is null ? NoPreviousVersion(module, installed) : new CommandException(
+            Errno.Invalid,
+            $"nothing was changed, because a rollback needs --from with the version to undo; {HowToGoBack(module, installed, flags)}");
     }
 
     /// <summary>Replies to a command that finds nothing to undo. It succeeds if that version was undone already.</summary>
@@ -145,14 +120,12 @@ internal sealed class PackageRollback(
         string module, Installation installed, string from, DataPolicy policy, CancellationToken cancellationToken)
     {
         var version = installed.Current.Version;
-        var isInstalled = PackageVersion.AreSame(from, version);
-        if (isInstalled && !installed.RolledBack)
+        if (PackageVersion.AreSame(from, version) && installed.Previous is null)
         {
-            throw new CommandException(
-                Errno.NotFound, $"cannot roll back: {module} {version} is the first version installed in this cluster");
+            throw NoPreviousVersion(module, installed);
         }
 
-        if (!isInstalled && !(installed.RolledBackFrom is { } rolledBack && PackageVersion.AreSame(from, rolledBack)))
+        if (!(installed.RolledBackFrom is { } rolledBack && PackageVersion.AreSame(from, rolledBack)))
         {
             throw new CommandException(
                 Errno.Stale, $"nothing was changed, because {module} now has version {version}, and not {ModuleText.Printable(from)}");
@@ -166,7 +139,7 @@ internal sealed class PackageRollback(
 
         var rest = installed.Previous is null
             ? "the cluster keeps no older version"
-            : env.Options.Hints.Adapt($"nothing was changed; {HowToGoFurther(module, installed)}");
+            : env.Options.Hints.Adapt($"nothing was changed; {HowToGoBack(module, installed)}");
         return new PackageOutcome($"{module} was already rolled back to {version}; {rest}")
         {
             Note = policy.Restores ? DataPlan.NothingRestored : "",

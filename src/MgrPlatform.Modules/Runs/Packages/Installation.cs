@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Runs.Packages;
 
 /// <summary>The cluster's record of an installed module. It is a single key, so changes are atomic.</summary>
 /// <param name="Previous">What a rollback goes back to.</param>
-/// <param name="RolledBack">The last change was a rollback. Clients repeat a command whose manager has died: it must do no more.</param>
+/// <param name="RolledBack">The last change was a manual rollback. Only earlier releases read it.</param>
 /// <param name="Watch">Set until an upgrade has passed its watch.</param>
 internal sealed record Installation(
     int Format, StoredPackage Current, StoredPackage? Previous = null, bool RolledBack = false, PendingWatch? Watch = null)
