@@ -95,7 +95,7 @@ internal static partial class ManifestEditor
         return new Node(name, start, valueStart, offset + (int)reader.BytesConsumed, children);
     }
 
-    // GetString throws for invalid Unicode, which the manifest's reader does not notice in a field that a later one replaces.
+    // GetString throws for invalid Unicode, which the manifest's reader does not notice in a field that it ignores.
     private static string? NameOf(ref Utf8JsonReader reader)
     {
         try
@@ -145,7 +145,6 @@ internal static partial class ManifestEditor
     /// <summary>A field of an object or an item of a list, with its position in bytes.</summary>
     private sealed record Node(string? Name, int Start, int ValueStart, int End, List<Node> Children)
     {
-        /// <summary>Of repeated keys, the last one applies.</summary>
-        public Node? Find(string name) => Children.FindLast(child => child.Name == name);
+        public Node? Find(string name) => Children.Find(child => child.Name == name);
     }
 }

@@ -30,7 +30,7 @@ public sealed class AllowCommandTests : IDisposable
         """;
 
     private static readonly string Original = """
-        {"name": "probe", "language": "python", "sandbox": {}, "version": "1.0.0", "version": "1.0.1",
+        {"name": "probe", "language": "python", "sandbox": {}, "version": "1.0.0",
           "capabilities": {
             "documents": ["osd_map"] // For the OSDs.
           }
@@ -59,7 +59,6 @@ public sealed class AllowCommandTests : IDisposable
     {
         var check = await ToolRun.RunMgrpAsync(_parent, "module", "check", "probe");
         Assert.Contains("add \"df\" to the field \"documents\" in plugin.json", check.Error, StringComparison.Ordinal);
-        Assert.Contains("warning: plugin.json: version: the key is repeated", check.Error, StringComparison.Ordinal);
 
         var allow = await ToolRun.RunMgrpAsync(_parent, check.Error.Split("run: mgrp ")[1].Trim().Split(' '));
 

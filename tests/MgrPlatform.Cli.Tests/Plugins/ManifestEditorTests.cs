@@ -15,7 +15,7 @@ public sealed class ManifestEditorTests
     [InlineData("{'documents': []}", "{'documents': ['df']}")]
     [InlineData("{'documents': ['osd_map' /* ] */]}", "{'documents': ['osd_map', 'df' /* ] */]}")]
     [InlineData("{'documents': ['*']}", "{'documents': ['*']}")]
-    [InlineData("{'documents': [], 'documents': ['health',]}", "{'documents': [], 'documents': ['health', 'df',]}")]
+    [InlineData("{'documents': ['health',]}", "{'documents': ['health', 'df',]}")]
     [InlineData("{\n  'health': true // a, b\n}", "{\n  'health': true, // a, b\n  'documents': ['df']\n}")]
     [InlineData("{\r\n\t'health': true, // é\r\n}", "{\r\n\t'health': true, // é\r\n\t'documents': ['df'],\r\n}")]
     [InlineData("{\n  'health': true\n  ,}", "{\n  'health': true, 'documents': ['df']\n  ,}")]
@@ -45,7 +45,6 @@ public sealed class ManifestEditorTests
     [Theory]
     [InlineData("{}", "df", "add 'documents': ['df'] to 'capabilities'")]
     [InlineData("{'documents': []}", "df", "add 'df' to the field 'documents'")]
-    [InlineData("{'documents': [], 'documents': []}", "df", "add 'df' to the last of the repeated fields 'documents'")]
     [InlineData("{'health': false}", null, "set the field 'health' to true")]
     public void The_advice_fits_the_fields_that_the_manifest_has(string capabilities, string? document, string advice)
     {
@@ -56,11 +55,11 @@ public sealed class ManifestEditorTests
     }
 
     [Fact]
-    public void Repeated_keys_are_found_and_the_last_one_applies()
+    public void Repeated_keys_of_a_package_are_found_and_the_last_one_applies()
     {
         var json = Manifest(", 'name': 'b', 'capabilities': {'store': ['x'], 'store': ['y'], 'store': ['z']}");
 
-        var manifest = ManifestReader.Read(Encoding.UTF8.GetBytes(json)).Manifest!;
+        var manifest = ManifestReader.Read(Encoding.UTF8.GetBytes(json), isPacked: true).Manifest!;
 
         Assert.Equal(["name", "capabilities.store"], manifest.RepeatedKeys);
         Assert.Equal(("b", "z"), (manifest.Name, Assert.Single(manifest.Capabilities.Store)));

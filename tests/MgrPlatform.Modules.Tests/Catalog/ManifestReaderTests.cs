@@ -21,15 +21,25 @@ public sealed class ManifestReaderTests
     [InlineData("\"isolation\": \"shared\"", false, false, true)]
     [InlineData("\"compatibility\": \"ceph-mgr\"", false, false, false)]
     [InlineData("\"held_changes\": \"succeed\", \"capabilities\": {\"rados\": true}", false, true, false)]
-    [InlineData("", true, false, false)]
+    [InlineData("", true, false, true)]
     [InlineData("\"sandbox\": {}, \"held_changes\": \"fail\"", true, true, true)]
-    public void The_defaults_are_safe_except_in_the_format_of_packages(string fields, bool isPacked, bool isConfined, bool failsHeld)
+    public void The_defaults_are_safe_except_for_a_package_s_sandbox(string fields, bool isPacked, bool isConfined, bool failsHeld)
     {
         var json = Encoding.UTF8.GetBytes($$"""{"name": "a", "language": "python", {{fields}} }""");
 
         var manifest = ManifestReader.Read(json, isPacked).Manifest!;
 
         Assert.Equal((isConfined, failsHeld), (manifest.Sandbox is not null, manifest.FailsHeldChanges));
+    }
+
+    [Theory]
+    [InlineData("sandbox")]
+    [InlineData("sandbo\\u0078")]
+    public void A_repeated_key_is_an_error(string key)
+    {
+        var json = Encoding.UTF8.GetBytes($$"""{"name": "a", "language": "python", "sandbox": {}, "{{key}}": false}""");
+
+        Assert.Equal(["sandbox: the key is repeated; merge its values into one"], ManifestReader.Read(json).Problems);
     }
 
     [Fact]

@@ -35,7 +35,7 @@ public sealed class OutdatedPackageTests
         await host.AskAsync("module import hello", export);
 
         await host.AskAsync("module upgrade hello", host.Package("3.0.0"));
-        await host.RefusesAsync("module rollback hello", null, Remedy);
+        await host.RefusesAsync("module rollback hello --from 3.0.0", null, Remedy);
 
         Assert.Equal(("3.0.0", "Bern"), (await host.AskAsync("hello"), host.Test.Backend.Store["mgr/hello/city"]));
         await host.UntilHealthAsync("MGR_MODULE_DEPENDENCY", "none");
@@ -66,6 +66,47 @@ public sealed class OutdatedPackageTests
         var result = await host.SayAsync("module upgrade hello", host.Package("2.0.0"));
 
         Assert.Contains(isAccepted ? "was installed already" : "raise the version", result.OutputText + result.Status);
+    }
+
+    [Fact]
+    public async Task A_repeated_key_is_refused_in_a_new_package_and_keeps_its_meaning_in_an_installed_one()
+    {
+        await using var first = await PackageHost.StartAsync();
+        Install(first, PackRepeatedKey(first.Test.Folder, "2.0.0"));
+        first.Test.Backend.Enable("hello");
+        await using var host = await PackageHost.StartAsync(first);
+        await host.AskAsync("module wait hello --seconds 0");
+
+        await host.RefusesAsync("module upgrade hello", PackRepeatedKey(host.Test.Folder, "3.0.0"), "sandbox: the key is repeated");
+
+        await host.AskAsync("module upgrade hello", host.Package("4.0.0"));
+        await host.AskAsync("module rollback hello --from 4.0.0");
+        Assert.Equal("2.0.0", await host.AskAsync("hello"));
+        Assert.Null(host.Test.Host.FindAgent("hello")!.Plugin!.Manifest!.Sandbox);
+    }
+
+    [Fact]
+    public async Task Without_held_changes_only_a_package_that_an_earlier_release_installed_gets_a_pretended_success()
+    {
+        const string Fields = """ "capabilities": {"commands": ["osd set"]} """;
+        const string Code = "@CLIReadCommand('change')\n    def change(self): return self.mon_command({'prefix':'osd set', 'key':'noout'})";
+        await using var first = await PackageHost.StartAsync();
+        var installed = first.Package("2.0.0", more: Code, fields: Fields);
+        Install(first, installed);
+        first.Test.Backend.SetStore(["mgr/.modes/hello"], "observe");
+        first.Test.Backend.Enable("hello");
+        await using var second = await PackageHost.StartAsync(first);
+        await second.AskAsync("module upgrade hello", installed);
+        await second.AskAsync("change");
+
+        await second.AskAsync("module upgrade hello", second.Package("3.0.0", more: Code, fields: Fields));
+
+        await second.RefusesAsync("change", null, "is in observe mode, so nothing was sent");
+        await using var third = await PackageHost.StartAsync(second);
+        await third.AskAsync("module wait hello --seconds 0");
+        await third.RefusesAsync("change", null, "is in observe mode, so nothing was sent");
+        await third.AskAsync("module rollback hello --from 3.0.0");
+        await third.AskAsync("change");
     }
 
     /// <summary>The command arrives before this manager has fetched the package, and so before its loop can see the assembly.</summary>
@@ -124,6 +165,14 @@ public sealed class OutdatedPackageTests
         await host.AskAsync("module purge hello --yes-i-really-mean-it");
 
         Assert.DoesNotContain("mgr/.kept-levels/hello", host.Test.Backend.Store.Keys);
+    }
+
+    private static byte[] PackRepeatedKey(string folder, string version)
+    {
+        TestPackage.WriteFolder(folder, version, fields: """ "sandbox": {}, "sandbox": false """);
+        var source = Path.Combine(folder, "hello");
+        var files = Directory.GetFiles(source).ToDictionary(static path => Path.GetFileName(path));
+        return File.ReadAllBytes(PackageWriter.Write(PluginCatalog.Read(source, PluginOrigin.Package), files, folder));
     }
 
     private static byte[] PackOldAssembly(string folder)

@@ -14,7 +14,7 @@ public sealed record CapabilityEntry(string Field, string? Item = null)
     /// <summary>The text for a manifest that does not have the field yet.</summary>
     public string Member => Item is null ? $"\"{Field}\": {Value}" : $"\"{Field}\": [{Value}]";
 
-    /// <summary>How to edit this manifest. A second field of the same name would replace the first.</summary>
+    /// <summary>How to edit this manifest. A second field of the same name would be an error.</summary>
     public string AdviseFor(PluginManifest? manifest)
     {
         if (manifest?.CapabilityFields.Contains(Field) != true)
@@ -22,7 +22,6 @@ public sealed record CapabilityEntry(string Field, string? Item = null)
             return $"add {Member} to \"capabilities\"";
         }
 
-        var which = manifest.RepeatedKeys.Contains($"capabilities.{Field}") ? "the last of the repeated fields" : "the field";
-        return Item is null ? $"set {which} \"{Field}\" to true" : $"add {Value} to {which} \"{Field}\"";
+        return Item is null ? $"set the field \"{Field}\" to true" : $"add {Value} to the field \"{Field}\"";
     }
 }

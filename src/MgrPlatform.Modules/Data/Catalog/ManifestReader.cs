@@ -32,8 +32,8 @@ public static partial class ManifestReader
 
     /// <summary>Reads a manifest; with problems there is no manifest.</summary>
     /// <param name="isPacked">
-    /// The manifest is that of a package. In that format, a missing <c>sandbox</c> means <c>false</c>, and a missing
-    /// <c>held_changes</c> means <c>succeed</c>.
+    /// The manifest is that of a package. In that format, a missing <c>sandbox</c> means <c>false</c>. A repeated key is no
+    /// problem here, because an installed package must stay readable.
     /// </param>
     public static (PluginManifest? Manifest, ImmutableArray<string> Problems) Read(ReadOnlyMemory<byte> json, bool isPacked = false)
     {
@@ -117,9 +117,9 @@ public static partial class ManifestReader
             }
 
             var standby = Choice(root, "standby", required: false, "cold", "warm", "serve");
-            var hasSafeDefaults = !isPacked && !root.TryGetProperty(CephCompatibility.Field, out _);
+            var isForCephMgr = root.TryGetProperty(CephCompatibility.Field, out _);
             var hasSandboxField = root.TryGetProperty("sandbox", out var sandboxField);
-            var isConfinedByDefault = !hasSandboxField && hasSafeDefaults && isolation == "child";
+            var isConfinedByDefault = !hasSandboxField && !isPacked && !isForCephMgr && isolation == "child";
             var sandbox = isConfinedByDefault ? PluginSandbox.Strictest : Sandbox(sandboxField);
             var manifest = new PluginManifest(
                 name,
@@ -142,7 +142,8 @@ public static partial class ManifestReader
                 KeepsPorts = Flag(root, "keep_ports", path: ""),
                 FailsHeldChanges = Choice(root, "held_changes", required: false, "succeed", "fail") is { } held
                     ? held == "fail"
-                    : hasSafeDefaults,
+                    : !isForCephMgr,
+                NamesHeldChanges = root.TryGetProperty("held_changes", out _),
                 Requires = root.TryGetProperty("requires", out var requires)
                     ? new RequirementsReader(_problems).Read(requires)
                     : PluginRequirements.None,
@@ -155,6 +156,7 @@ public static partial class ManifestReader
                 RepeatedKeys = [.. RepeatedKeys.Find(root)],
             };
             manifest = CephCompatibility.Apply(root, manifest, _problems);
+            _problems.AddRange(isPacked ? [] : manifest.RepeatedKeys.Select(RepeatedKeys.Explain));
 
             // A conflict with the default sandbox is found when the module starts, because the operator may turn that sandbox off.
             if (hasSandboxField && manifest.FindSandboxConflict() is { } conflict)

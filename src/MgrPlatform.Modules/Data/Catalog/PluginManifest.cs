@@ -44,6 +44,9 @@ public sealed record PluginManifest(
     /// <summary>A change that observe mode holds back fails, instead of returning an empty success.</summary>
     public bool FailsHeldChanges { get; init; }
 
+    /// <summary>The file has the field <c>held_changes</c>.</summary>
+    public bool NamesHeldChanges { get; init; }
+
     /// <summary>The file name of a .NET module's assembly.</summary>
     public string Assembly => Entry is { } entry && entry.EndsWith(".dll", StringComparison.Ordinal) ? entry : $"{Name}.dll";
 
@@ -63,7 +66,7 @@ public sealed record PluginManifest(
     /// <summary>The fields that <c>capabilities</c> has, including those that allow nothing.</summary>
     public ImmutableArray<string> CapabilityFields { get; init; } = [];
 
-    /// <summary>The paths of the keys that the file has more than once.</summary>
+    /// <summary>The paths of the keys that the file has more than once. Only a package can have any, and the last one applies.</summary>
     public ImmutableArray<string> RepeatedKeys { get; init; } = [];
 
     /// <summary>Why the module cannot run in its own sandbox; null if it can, or has none.</summary>

@@ -13,7 +13,7 @@ internal static class RepeatedKeys
     /// <returns>Paths such as <c>capabilities.documents</c> or <c>pages[0].title</c>.</returns>
     public static IEnumerable<string> Find(JsonElement root) => Find(root, "").Distinct().Take(MaxReported).Select(ModuleText.OneLine);
 
-    public static string Explain(string path) => $"{path}: the key is repeated, and only the last one applies; merge them into one";
+    public static string Explain(string path) => $"{path}: the key is repeated; merge its values into one";
 
     private static IEnumerable<string> Find(JsonElement value, string path) => value.ValueKind switch
     {
@@ -38,6 +38,16 @@ internal static class RepeatedKeys
         }
     }
 
-    // JsonProperty.Name throws for invalid Unicode, and the search for a warning must not make a manifest fail.
-    private static string NameOf(JsonProperty field) => Encoding.UTF8.GetString(JsonMarshal.GetRawUtf8PropertyName(field));
+    private static string NameOf(JsonProperty field)
+    {
+        try
+        {
+            return field.Name;
+        }
+        catch (InvalidOperationException)
+        {
+            // It is not valid Unicode. The search must not make the manifest of an installed package fail.
+            return Encoding.UTF8.GetString(JsonMarshal.GetRawUtf8PropertyName(field));
+        }
+    }
 }

@@ -113,7 +113,7 @@ internal sealed class ActionCommands(HostEnvironment env, ModuleDirectory module
 
     private string WarnOfStoredData(ModuleAgent agent)
     {
-        var mayBeMisled = agent.Plugin is { } plugin && !ActionGate.FailsHeldChanges(plugin);
+        var mayBeMisled = agent.Plugin is { } plugin && !ActionGate.FailsHeldChanges(plugin, env.Backend.Store);
         var stored = actionLog.TakePretense(agent.Name) switch
         {
             Pretense.Stored => "stored",

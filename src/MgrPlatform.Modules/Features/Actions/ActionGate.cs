@@ -6,6 +6,8 @@ using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
+using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Features.Actions;
@@ -64,7 +66,7 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
     {
         var module = caller.Agent.Name;
         actionLog.Add(module, Trigger(caller, parameters), text.Line, ModuleAction.Observed);
-        if (FailsHeldChanges(caller.Plugin))
+        if (FailsHeldChanges(caller.Plugin, env.Backend.Store))
         {
             throw NotMade(module, "nothing was sent");
         }
@@ -79,7 +81,7 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
     /// <param name="trigger">How the action log of <paramref name="module"/> names the request.</param>
     public async Task<T> ForwardAsync<T>(ModuleCalls caller, string module, string trigger, Func<Task<T>> forward)
     {
-        if (!FailsHeldChanges(caller.Plugin))
+        if (!FailsHeldChanges(caller.Plugin, env.Backend.Store))
         {
             return await forward();
         }
@@ -121,7 +123,16 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
     public static bool IsGateway(ModuleCalls caller) => IsGateway(caller.Plugin);
 
     /// <summary>A gateway needs no field in its manifest, because it would pass a pretended success on to its client.</summary>
-    public static bool FailsHeldChanges(Plugin plugin) => plugin.Manifest is { FailsHeldChanges: true } || IsGateway(plugin);
+    /// <remarks>A package without that field keeps the default with which it was installed.</remarks>
+    public static bool FailsHeldChanges(Plugin plugin, KeySnapshot store)
+    {
+        var stored = plugin is { Origin: PluginOrigin.Package, Manifest.NamesHeldChanges: false }
+            ? PackageRecords.Installations.Find(store, plugin.Name).Value?.Packages
+                .FirstOrDefault(package => package.Sha256 == Installation.ChecksumOf(plugin.Folder))
+            : null;
+        return IsGateway(plugin)
+            || (plugin.Manifest is { FailsHeldChanges: true } manifest && stored?.FailsHeldChangesWith(manifest) != false);
+    }
 
     public ModuleCallException NotMade(string module, string effect) => new(
         -Errno.PermissionDenied, $"module '{module}' is in observe mode, so {effect}; to allow changes, run: {modes.ActCommand(module)}");

@@ -17,10 +17,10 @@ internal sealed class InstalledCode(HostEnvironment env, ModuleDirectory modules
             return false;
         }
 
-        var present = cache.PluginOf(contents.Name, installed.Sha256);
+        var (present, other) = (cache.PluginOf(contents.Name, installed.Sha256), cache.PluginOf(contents.Name, sha256));
         using var package = PackageReader.Open(cache.ArchiveOf(installed.Sha256));
-        return present.Problem is null && contents.HasSameCode(package.Contents)
-            && PackedManifest.AreAlike(present, cache.PluginOf(contents.Name, sha256));
+        return present.Problem is null && contents.HasSameCode(package.Contents) && PackedManifest.AreAlike(present, other)
+            && installed.FailsHeldChangesWith(present.Manifest!) == installed.FailsHeldChangesWith(other.Manifest!);
     }
 
     /// <summary>Call it before the module's code is replaced or its data is exported, because only that code may show the form.</summary>

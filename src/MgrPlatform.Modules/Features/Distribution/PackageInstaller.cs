@@ -330,7 +330,12 @@ internal sealed class PackageInstaller(
         client.ThrowIfGone();
 
         // An identical package is stored again too, which restores lost chunks and updates a changed URL.
-        var package = new StoredPackage(contents.Version, sha256, StoreVersion: StoreVersionRecord.VersionOf(plugin));
+        var package = new StoredPackage(contents.Version, sha256, StoreVersion: StoreVersionRecord.VersionOf(plugin))
+        {
+            FailsHeldChanges = isSame ? old!.Current.FailsHeldChanges
+                : plugin.Manifest is { FailsHeldChanges: true, NamesHeldChanges: false } ? true
+                : null,
+        };
         package = new FileInfo(cache.ArchiveOf(sha256)).Length > PackageContents.MaxStoredBytes
             ? package with { Url = install.Url!.OriginalString }
             : await store.UploadAsync(package, await File.ReadAllBytesAsync(cache.ArchiveOf(sha256), cancellationToken), cancellationToken);

@@ -53,7 +53,8 @@ internal sealed class PackageReviewer(
             new PackageReport(manifest, sha256, PackageSigner.Of(package, records.TrustedKeys), difference),
             difference,
             grantReason,
-            RefuseOutdated(plugin) ?? RefuseUnconfined(records, manifest, setting) ?? RefuseUnmet(manifest))
+            RefuseOutdated(plugin) ?? (isNewCode ? RefuseAmbiguous(manifest) : null) ?? RefuseUnconfined(records, manifest, setting)
+                ?? RefuseUnmet(manifest))
         {
             KernelWarning = after.Sandbox is null ? null : sandboxes.Kernel.Warning,
         };
@@ -83,6 +84,12 @@ internal sealed class PackageReviewer(
     private static CommandException? RefuseOutdated(Plugin plugin) => OutdatedCode.FindRefusal(plugin) is { } reason
         ? new CommandException(
             Errno.NotSupported, $"nothing was changed, and {plugin.Name} {plugin.Version} is refused, because {reason}")
+        : null;
+
+    private static CommandException? RefuseAmbiguous(PluginManifest manifest) => manifest.RepeatedKeys is [var key, ..]
+        ? new CommandException(
+            Errno.Invalid,
+            $"{manifest.Name} {manifest.Version} is refused: {PluginManifest.FileName}: {RepeatedKeys.Explain(key)}, and pack it again")
         : null;
 
     /// <summary>Why the package could read the manager's key; null if it cannot.</summary>

@@ -35,12 +35,11 @@ public static class PackedManifest
         Write(plugin, file, file, writer => records.ForEach(field => field.WriteTo(writer)));
     }
 
-    /// <summary>Whether two unpacked manifests mean the same, and differ only in their layout and in these records.</summary>
+    /// <summary>Whether two unpacked manifests differ only in their layout, in these records and in <c>held_changes</c>.</summary>
     internal static bool AreAlike(Plugin one, Plugin other)
     {
         var (first, second) = (ReadAuthorsFields(FileOf(one)), ReadAuthorsFields(FileOf(other)));
         return OutdatedCode.FindRefusal(one) == OutdatedCode.FindRefusal(other) && first.Count == second.Count
-            && one.Manifest!.FailsHeldChanges == other.Manifest!.FailsHeldChanges
             && first.Zip(second, static (a, b) => a.Name == b.Name && JsonElement.DeepEquals(a.Value, b.Value)).All(static same => same);
     }
 
@@ -53,7 +52,7 @@ public static class PackedManifest
         writer.WriteStartObject();
         fields.ForEach(field => field.WriteTo(writer));
 
-        // These two fields have other defaults in a package than in a plugin directory. A module for ceph-mgr cannot have a sandbox field.
+        // A package cannot rely on these defaults, which depend on the manager. A module for ceph-mgr cannot have a sandbox field.
         writer.WriteString(HeldChangesField, plugin.Manifest!.FailsHeldChanges ? "fail" : "succeed");
         if (plugin.Manifest.IsConfinedByDefault)
         {

@@ -37,7 +37,6 @@ public sealed record LoadResult(string? Problem)
         var commands = plugin.Capabilities.Commands.Select(CommandNames.FindUnknown).OfType<UnknownCommand>().ToLookup(
             unknown => unknown.IsMisspelled && plugin.Manifest?.Requires.Modules is not [_, ..], static unknown => unknown.Message);
         ImmutableArray<string> notes = [.. commands[false].Concat(StorePrefixes.FindPatterns(plugin.Capabilities)).Select(InManifest)];
-        notes = notes.AddRange((plugin.Manifest?.RepeatedKeys ?? []).Select(RepeatedKeys.Explain).Select(InManifest));
         if (plugin.Origin == PluginOrigin.WorkingCopy && FolderTrust.FindProblem(plugin.Folder) is { } distrust)
         {
             notes = notes.Add($"a real cluster would refuse this directory: {distrust}");
