@@ -41,7 +41,7 @@ public sealed class PrometheusModule : ServerModule
     [ModuleOption(Description = "Pools or pool/namespace pairs to export per-image I/O metrics for; * for all", Localized = true)]
     public string RbdStatsPools { get; private set; } = "";
 
-    [ModuleOption(Description = "Seconds between refreshes of the list of RBD images", Min = 1, Localized = true)]
+    [ModuleOption(Description = "Seconds between refreshes of the list of RBD images", Min = 0, Localized = true)]
     public int RbdStatsPoolsRefreshInterval { get; private set; } = 300;
 
     [ModuleOption(Description = "Response of a standby at /: a link to the active manager, or an error", Allowed = ["default", "error"])]
@@ -50,7 +50,7 @@ public sealed class PrometheusModule : ServerModule
     [ModuleOption(Description = "HTTP status that a standby returns if standby_behaviour is error", Min = 400, Max = 599)]
     public int StandbyErrorStatusCode { get; private set; } = 500;
 
-    [ModuleOption(Description = "Maximum number of health checks in the history", Min = 1)]
+    [ModuleOption(Description = "Maximum number of health checks in the history", Min = 0)]
     public int HealthcheckHistoryMaxEntries { get; private set; } = 1000;
 
     [ModuleOption(Description = NoCache)]

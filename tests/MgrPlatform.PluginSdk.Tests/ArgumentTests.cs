@@ -18,13 +18,15 @@ public sealed class ArgumentTests
     [Fact]
     public async Task Secrets_stay_out_of_messages()
     {
-        await using var host = await FakeModuleHost.StartAsync<Acting>(setup => setup.Options["pin"] = "hunter2");
+        await using var host = await FakeModuleHost.StartAsync<Acting>();
 
         var reply = await host.CommandAsync("unlock", new() { ["pin"] = "hunter2" });
-        await host.UntilAsync(static h => !h.Log.IsEmpty);
+        await host.SetOptionAsync("pin", "hunter2");
+        var refusal = (await host.CommandAsync("unlock", new() { ["pin"] = "1" })).Status;
 
         Assert.StartsWith("pin: the secret value is not", reply.Status, StringComparison.Ordinal);
-        Assert.Equal("option pin: the secret value is not a valid int; the default is used", host.Log[0].Message);
+        Assert.Matches("pin has an invalid value.*module secret set", refusal);
+        Assert.DoesNotContain("hunter2", refusal, StringComparison.Ordinal);
     }
 
     private sealed class Acting : MgrModule

@@ -71,17 +71,24 @@ public sealed class ModuleTests
     }
 
     [Fact]
-    public async Task A_stored_value_of_the_wrong_type_leaves_the_default_and_is_logged()
+    public async Task A_stored_value_of_the_wrong_type_fails_the_start()
     {
-        await using var host = await FakeModuleHost.StartAsync<Sample>(setup => setup.Options["interval"] = "often");
+        var error = await Assert.ThrowsAsync<ModuleCallException>(
+            () => FakeModuleHost.StartAsync<Sample>(setup => setup.Options["interval"] = "often"));
 
-        await host.UntilAsync(h => h.Log.Any(line => line.Level == "warning"));
+        Assert.Contains("/interval has an invalid value; expected the type int", error.Message, StringComparison.Ordinal);
+    }
 
-        Assert.Equal(5, host.Module.Interval);
-        Assert.Contains(
-            "option interval: 'often' is not a valid int",
-            host.Log.First(line => line.Level == "warning").Message,
-            StringComparison.Ordinal);
+    [Fact]
+    public async Task A_value_that_becomes_invalid_fails_every_call_and_ends_the_run()
+    {
+        await using var host = await FakeModuleHost.StartAsync<Sample>();
+
+        await host.SetOptionAsync("interval", "often");
+
+        Assert.Contains("/interval has an invalid value", (await host.CommandAsync("hello")).Status, StringComparison.Ordinal);
+        Assert.True(host.ServeEnded);
+        Assert.Equal(0, host.Module.ConfigChanges);
     }
 
     [Fact]

@@ -22,6 +22,8 @@ public sealed class ModuleOptions
         Apply(stored, []);
     }
 
+    internal string Module => _module;
+
     /// <summary>The stored value for this manager, else the stored value for all, else null.</summary>
     /// <param name="name">The option's name.</param>
     /// <returns>The text, or null when nothing is stored.</returns>

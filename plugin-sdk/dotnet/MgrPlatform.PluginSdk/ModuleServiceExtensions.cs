@@ -25,7 +25,13 @@ public static class ModuleServiceExtensions
         var source = new Source<T>();
         services.AddSingleton<OptionsSource>(source);
         services.AddSingleton<IOptionsChangeTokenSource<T>>(source);
-        return services.AddOptions<T>().Configure<ModuleHost>(static (options, host) => OptionTable.Of(options).Apply(host.Options));
+        return services.AddOptions<T>().Configure<ModuleHost>(static (options, host) =>
+        {
+            if (OptionTable.Of(options).Apply(host.Options) is { } problem)
+            {
+                throw new OptionsValidationException(Options.DefaultName, typeof(T), [problem]);
+            }
+        });
     }
 
     private sealed class Source<T>() : OptionsSource(new T()), IOptionsChangeTokenSource<T>

@@ -98,14 +98,16 @@ class Options {
   #normalized;
   #declared = [];
   #mgrId;
-  #onInvalid;
+  #module;
+  /** By key: the host's message for a value that the declaration does not allow. */
+  #invalid = new Map();
   #values = Object.freeze({});
 
-  constructor(stored, mgrId, onInvalid, normalized) {
+  constructor(stored, mgrId, module, normalized) {
     this.#stored = new Map(Object.entries(stored ?? {}));
     this.#normalized = new Map(Object.entries(normalized ?? {}));
     this.#mgrId = mgrId;
-    this.#onInvalid = onInvalid;
+    this.#module = module;
   }
 
   declare(declarations) {
@@ -113,7 +115,7 @@ class Options {
     this.#values = this.#read();
   }
 
-  /** All declared options, as one frozen object. */
+  /** All declared options, as one frozen object. Reading one whose stored value is invalid throws. */
   get values() {
     return this.#values;
   }
@@ -135,14 +137,16 @@ class Options {
   }
 
   /** @returns the names that changed, localized ones without their manager. */
-  apply({ set = {}, removed = [], normalized = {} }) {
+  apply({ set = {}, removed = [], normalized = {}, invalid = {} }) {
     for (const [key, value] of Object.entries(set)) {
       this.#stored.set(key, value);
       this.#normalized.set(key, normalized[key]);
+      this.#invalid.set(key, Object.hasOwn(invalid, key) ? invalid[key] : undefined);
     }
     for (const key of removed) {
       this.#stored.delete(key);
       this.#normalized.delete(key);
+      this.#invalid.delete(key);
     }
     this.#values = this.#read();
     const prefix = `${this.#mgrId}/`;
@@ -153,18 +157,28 @@ class Options {
     const values = {};
     for (const declaration of this.#declared) {
       const { name } = declaration;
-      values[name] = this.#stored.has(name) ? this.#typed(declaration, name) : defaultOf(declaration);
+      try {
+        values[name] = this.#stored.has(name) ? this.#typed(declaration, name) : defaultOf(declaration);
+      } catch ({ message }) {
+        // A new error for each read has the stack of the code that reads the option.
+        Object.defineProperty(values, name, { enumerable: true, get() { throw new Error(message); } });
+      }
     }
     return Object.freeze(values);
   }
 
   #typed(declaration, key) {
+    if (this.#invalid.get(key) !== undefined) {
+      throw new Error(this.#invalid.get(key));
+    }
     const text = this.#stored.get(key);
     const value = parseOption(declaration.type, this.#normalized.get(key)?.[declaration.type] ?? text);
     if (value === undefined) {
-      const shown = declaration.secret ? 'has a value that' : `is "${text}", which`;
-      this.#onInvalid(`option ${declaration.name} ${shown} is not of type ${declaration.type}: the default is used`);
-      return defaultOf(declaration);
+      // The host checks the values only after the module has loaded.
+      const fullKey = `mgr/${this.#module}/${key}`;
+      const remedy = declaration.secret ? `module secret set ${this.#module} ${key} -i FILE` : `config set mgr ${fullKey} VALUE --force`;
+      const problem = `the option ${fullKey} has an invalid value; expected the type ${declaration.type}`;
+      throw new Error(`${problem}; correct it with 'ceph ${remedy}'`);
     }
     return value;
   }

@@ -133,7 +133,7 @@ class Runner {
       const response = this.#host.call(method, withTransactions(method, args), options);
       return method === 'begin_transaction' ? response : noteCall(response); // It cannot end before the open transaction does.
     };
-    this.#options = new Options(params.options, params.mgr_id, (sentence) => log.warning('%s', sentence), params.normalized);
+    this.#options = new Options(params.options, params.mgr_id, params.module, params.normalized);
     this.#store = new Store(params.store, call);
     const documents = new Documents(call, params.documents !== 'private');
     try {

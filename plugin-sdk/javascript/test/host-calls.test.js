@@ -138,18 +138,33 @@ test('Options are typed, fall back to their defaults, and follow each change', a
       on: { type: 'bool', default: false }, name: { default: 'x' }, unset: {},
     },
     configNotify(changed, mgr) { seen.push([changed, mgr.options.interval]); },`), {
-    initialize: { options: { interval: '1h30m', size: '2Mi', ratio: 'many', on: 'Yes', 'x/interval': '7', log_level: 'debug' } },
+    initialize: { options: { interval: '1h30m', size: '2Mi', on: 'Yes', 'x/interval': '7', log_level: 'debug' } },
   });
   assert.equal(host.declarations.options[1].default, '4K');
   assert.deepEqual(await doIt(host), {
     options: { interval: 5400, size: 2097152, ratio: 0.5, on: true, name: 'x', unset: null }, here: 7, seen: [],
   });
-  await host.until(() => host.logs.some((line) => /option ratio is "many", which is not of type float/.test(line.message)));
   host.notify('options', { set: { interval: '9', ratio: '1e-3' }, removed: ['size', 'x/interval'] });
   assert.deepEqual(await doIt(host), {
     options: { interval: 9, size: 4096, ratio: 0.001, on: true, name: 'x', unset: null }, here: 9,
     seen: [[['interval', 'ratio', 'size', 'interval'], 9]],
   });
+});
+
+test('An invalid option cannot be read until it is corrected, and the others can', async (t) => {
+  const body = `
+    const attempt = (read) => { try { return read(); } catch (error) { return error.message; } };
+    return [attempt(() => mgr.options.keep), attempt(() => mgr.localizedOption('keep')), mgr.options.name];`;
+  const members = "options: { keep: { type: 'int', default: 30, max: 400 }, name: { default: 'x' } },";
+  const host = await FakeHost.running(t, doing(body, members), { initialize: { options: { keep: '365d' } } });
+
+  const [common, localized, other] = await doIt(host);
+  assert.match(common, /keep has an invalid value; expected the type int; correct it with 'ceph config set mgr /);
+  assert.deepEqual([localized, other], [common, 'x']);
+  host.notify('options', { set: { keep: '1', 'x/keep': '500' }, removed: [], invalid: { 'x/keep': 'too large' } });
+  assert.deepEqual(await doIt(host), [1, 'too large', 'x']);
+  host.notify('options', { set: { 'x/keep': '400' }, removed: ['keep'] });
+  assert.deepEqual(await doIt(host), [30, 400, 'x']);
 });
 
 test('The store is read locally, and follows what the host pushes', async (t) => {

@@ -146,10 +146,10 @@ test('An invalid declaration fails the load', async (t) => {
   await assert.rejects(load(login), /secretArgs.*token/);
 });
 
-test('The warning about an invalid secret does not contain its value', async (t) => {
-  const files = moduleWith("options: { pin: { type: 'int', secret: true } }");
-  const host = await FakeHost.running(t, files, { initialize: { options: { pin: 'hunter2' } } });
-  await host.request('shutdown', {}); // It sends the remaining log lines.
+test('The error about an invalid secret does not contain its value', async (t) => {
+  const files = moduleWith("options: { pin: { type: 'int', secret: true } }, load(mgr) { return mgr.options.pin; }");
 
-  assert.deepEqual(host.logs.map((line) => line.message), ['option pin has a value that is not of type int: the default is used']);
+  await assert.rejects(
+    FakeHost.running(t, files, { initialize: { options: { pin: 'hunter2' } } }),
+    (error) => /pin has an invalid value.*module secret set/.test(error.message) && !JSON.stringify(error).includes('hunter2'));
 });

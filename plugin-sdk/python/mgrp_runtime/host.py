@@ -72,10 +72,10 @@ class Host:
         self.ceph_version: str = init.get("ceph_version") or ""
         self.release: str = init.get("release") or ""
         self.data_dir: str = init.get("data_dir") or ""
-        self.options = Options(stored_texts(init, "options"), self.mgr_id)
         self.store = LocalCopy(init.get("store") or {})
         self.is_ceph_module: bool = bool(init.get("for_ceph_mgr"))
         """Written for ceph-mgr, without a manifest: it is allowed everything, and expects of every call what ceph-mgr does."""
+        self.options = Options(stored_texts(init, "options"), self.mgr_id, self.module, self.is_ceph_module)
         self._documents = Documents(channel.request, init.get("documents") != "private", scope.current().documents())
         self._session = threading.local()
         self.latest_transaction: "Optional[flow.Run]" = None

@@ -20,20 +20,24 @@ class StoredText(str):
     """An option's stored text, with the host's normalized text for each type where that differs."""
 
     normalized: "Mapping[str, str]"
+    problem: "Optional[str]"
+    """The host's message if the option's declaration does not allow the text."""
 
 
-def stored_text(text: str, normalized: "Optional[Mapping[str, str]]") -> str:
-    if not normalized:
+def stored_text(text: str, normalized: "Optional[Mapping[str, str]]", problem: "Optional[str]" = None) -> str:
+    if not normalized and problem is None:
         return text
     stored = StoredText(text)
-    stored.normalized = normalized
+    stored.normalized = normalized or {}
+    stored.problem = problem
     return stored
 
 
 def stored_texts(params: "Mapping[str, Any]", member: str) -> "Dict[str, str]":
     """The options in a message of the host."""
     normalized = params.get("normalized") or {}
-    return {name: stored_text(text, normalized.get(name)) for name, text in (params.get(member) or {}).items()}
+    invalid = params.get("invalid") or {}
+    return {name: stored_text(text, normalized.get(name), invalid.get(name)) for name, text in (params.get(member) or {}).items()}
 
 
 def typed(kind: str, text: str) -> "Any":
@@ -147,8 +151,10 @@ class LocalCopy:
 class Options(LocalCopy):
     """The module's stored options, as their declared types."""
 
-    def __init__(self, values: "Mapping[str, str]", mgr_id: str):
+    def __init__(self, values: "Mapping[str, str]", mgr_id: str, module: str, is_ceph_module: bool):
         super().__init__(values)
+        self._module = module
+        self._is_ceph_module = is_ceph_module
         self._mgr_id = mgr_id
         self._types: "Dict[str, str]" = {}
         self._secrets: "List[str]" = []
@@ -163,17 +169,30 @@ class Options(LocalCopy):
         return name in self._secrets
 
     def value(self, name: str, localized: bool = False, real_times: bool = False) -> "Any":
-        """The stored value, or None when none is stored (or the stored one does not fit its type). ceph-mgr's times are real numbers."""
-        text = self.get("%s/%s" % (self._mgr_id, name)) if localized else None
+        """The stored value, or None when none is stored. ceph-mgr's times are real numbers.
+
+        An invalid value raises RuntimeError. A module for ceph-mgr expects no error, and gets None instead.
+        """
+        key = "%s/%s" % (self._mgr_id, name)
+        text = self.get(key) if localized else None
         if text is None:
-            text = self.get(name)
+            key, text = name, self.get(name)
             if text is None:
                 return None
+        if isinstance(text, StoredText) and text.problem is not None:
+            raise RuntimeError(text.problem)
+        kind = self._types.get(name, "str")
         try:
-            kind = self._types.get(name, "str")
             return float(typed(kind, text)) if real_times and kind in ("secs", "millisecs") else typed(kind, text)
         except ValueError:
+            pass  # Its message has the value, which may be a secret.
+        if self._is_ceph_module:
             logging.getLogger("mgrp").warning(
                 "the stored value %r of option %s is not of type %s; using the default",
-                "***" if name in self._secrets else text, name, self._types.get(name))
+                "***" if name in self._secrets else text, name, kind)
             return None
+        # The host checks the values only after the module has loaded.
+        full_key = "mgr/%s/%s" % (self._module, key)
+        remedy = "module secret set %s %s -i FILE" % (self._module, key) if name in self._secrets else (
+            "config set mgr %s VALUE --force" % full_key)
+        raise RuntimeError("the option %s has an invalid value; expected the type %s; correct it with 'ceph %s'" % (full_key, kind, remedy))

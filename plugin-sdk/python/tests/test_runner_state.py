@@ -23,8 +23,18 @@ class State(RunnerTest):
         self.assertEqual(runner.command("seen")["stdout"],
                          "[('config', 'mars'), ('osd_map', '1'), ('config', 'world'), ('osd_map', '2')]")
 
-    def test_an_option_that_does_not_fit_its_type_falls_back_to_the_default(self):
+    def test_an_invalid_option_cannot_be_read_until_it_is_corrected(self):
         runner = self.start(options={"times": "many"})
+        error = runner.command("hello")["stderr"]
+        self.assertIn("/times has an invalid value; expected the type int", error)
+        self.assertNotIn("many", error)
+        runner.notify("options", {"set": {"times": "99"}, "removed": [], "invalid": {"times": "times is too large"}})
+        self.assertIn("times is too large", runner.command("hello")["stderr"])
+        runner.notify("options", {"set": {"times": "1"}, "removed": []})
+        self.assertEqual(runner.command("hello")["stdout"], "Hello, world")
+
+    def test_a_module_for_ceph_mgr_gets_the_default_of_an_option_that_does_not_fit_its_type(self):
+        runner = self.start(options={"times": "many"}, for_ceph_mgr=True)
         self.assertEqual(runner.command("hello")["stdout"], "Hello, world")
         self.assertIn("not of type int", runner.log_line("times")["message"])
 

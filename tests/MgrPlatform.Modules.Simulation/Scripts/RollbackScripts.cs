@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Simulation.Model;
@@ -18,25 +19,28 @@ internal static class RollbackScripts
         ("a rollback that arrives during the commit of an upgrade does nothing", static s => WaitsForUpgradeAsync(s, isReadFirst: false)),
         ("a rollback after a finished undo keeps the restored version", AfterUndoAsync),
         ("a rollback after an undo whose command has returned keeps the restored version", AfterLostCommandAsync),
-        ("a rollback with --from acts only on that version", FromAsync),
+        ("a rollback acts only on the version that it names", FromAsync),
+        ("a rollback without --from is refused, also after a failover", WithoutFromAsync),
         ("a rollback during a watch ends it", DuringWatchAsync),
         ("a rollback keeps an option that was changed after the upgrade", KeepsOptionAsync),
         ("an undo keeps an option that was changed during the watch", UndoKeepsOptionAsync),
         ("an upgrade is refused if the manager's section overrides its option", OverriddenOptionAsync),
         ("a rollback restores an option that the manager's section overrides", RestoresOverriddenOptionAsync),
         ("a rollback does not switch the sandbox off again without --grant", SandboxOptionAsync),
+        ("a rollback is refused for an invalid option that the manager has not seen yet", InvalidOptionAsync),
+        ("an undo is not refused for an invalid option, and health names it", UndoWithInvalidOptionAsync),
         ("a forced rollback lowers the version of the data", ForcedAsync),
     ];
 
     private static async Task DuringUndoAsync(Script s, string pattern, int skip)
     {
-        var (first, second) = (s.Version(), s.Version(storeVersion: 2));
+        var (first, second, third) = (s.Version(), s.Version(storeVersion: 2), s.FailingMigration(storeVersion: 3));
         await s.InstallAsync(first, second);
         var before = s.Keys;
         var undo = s.Hold(pattern, skip);
-        var upgrade = s.Send(new Order.Upgrade(s.FailingMigration(storeVersion: 3)));
+        var upgrade = s.Send(new Order.Upgrade(third));
         await s.ReachAsync(undo);
-        var rollback = s.Send(new Order.Rollback(Module) { RestoresData = true });
+        var rollback = s.Send(new Order.Rollback(Module, From: third) { RestoresData = true });
         await s.ReleaseLaterAsync(undo);
         await s.ReplyAsync(upgrade, Errno.Invalid);
         await s.ReplyAsync(rollback);
@@ -64,11 +68,11 @@ internal static class RollbackScripts
 
     private static async Task AfterUndoAsync(Script s)
     {
-        var (first, second) = (s.Version(), s.Version());
+        var (first, second, third) = (s.Version(), s.Version(), s.FailingMigration(storeVersion: 2));
         await s.InstallAsync(first, second);
-        await s.FailAsync(new Order.Upgrade(s.FailingMigration(storeVersion: 2)), Errno.Invalid);
+        await s.FailAsync(new Order.Upgrade(third), Errno.Invalid);
         await s.SettleAsync(second);
-        await s.SucceedAsync(new Order.Rollback(Module));
+        await s.SucceedAsync(new Order.Rollback(Module, From: third));
         await s.SettleAsync(second);
     }
 
@@ -78,9 +82,10 @@ internal static class RollbackScripts
         await s.InstallAsync(first, second);
         s.Hold(SetPackage, skip: 1).FailOnArrival();
         var start = s.Hold("notes 2 start");
-        await s.FailAsync(new Order.Upgrade(s.Version(change: static code => code with { IsBroken = true })), Errno.InputOutput);
+        var broken = s.Version(change: static code => code with { IsBroken = true });
+        await s.FailAsync(new Order.Upgrade(broken), Errno.InputOutput);
         await s.ReachAsync(start);
-        var rollback = s.Send(new Order.Rollback(Module));
+        var rollback = s.Send(new Order.Rollback(Module, From: broken));
         await s.ReleaseLaterAsync(start);
         await s.ReplyAsync(rollback, errno: 0);
         await s.SettleAsync(second);
@@ -96,6 +101,48 @@ internal static class RollbackScripts
         await s.SucceedAsync(new Order.Rollback(Module, From: second));
         await s.SucceedAsync(new Order.Rollback(Module, From: second));
         await s.SettleAsync(first);
+    }
+
+    private static async Task WithoutFromAsync(Script s)
+    {
+        var (first, second) = (s.Version(), s.Version());
+        await s.InstallAsync(first, second);
+        await s.ReplyAsync(s.Command("module rollback"), Errno.Invalid);
+        s.FailOver();
+        await s.SettleAsync(second);
+        var reply = await s.ReplyAsync(s.Command("module rollback"), Errno.Invalid);
+        Expect(reply.Status.EndsWith("'ceph module rollback notes --from 2'", StringComparison.Ordinal), "the line to run", reply.Status);
+        await s.SettleAsync(second);
+    }
+
+    private static async Task InvalidOptionAsync(Script s)
+    {
+        var (first, second) = (s.Version(), s.Version());
+        await s.InstallAsync(first, second);
+        s.World.ViewLag = 3;
+        s.World.Disturb(); // The model knows no types.
+        s.World.Operator.SetOption(Module, "365d");
+        await s.FailAsync(new Order.Rollback(Module), Errno.Invalid);
+        s.World.Operator.SetOption(Module, "365");
+        await s.SucceedAsync(new Order.Rollback(Module));
+        await s.SettleAsync(first);
+    }
+
+    private static async Task UndoWithInvalidOptionAsync(Script s)
+    {
+        var (first, second) = (s.Version(), s.Version());
+        await s.InstallAsync(first);
+        var upgrade = s.Send(new Order.Upgrade(second) { WatchSeconds = 60 });
+        await s.UntilAsync(() => s.Serving?.Code == second, "the start of version 2");
+        await s.WaitAsync(2);
+        s.World.Operator.SetOption(Module, "365d");
+        s.Serving!.Crash();
+        await s.ReplyAsync(upgrade, Errno.Invalid);
+        await s.SettleAsync(first);
+        s.FailOver();
+        await s.SettleAsync(first);
+        Expect(s.Active.Checks.ContainsKey("MGR_MODULE_OPTION"), "the health check");
+        await s.ReplyAsync(s.Command("module wait"), Errno.Invalid);
     }
 
     private static async Task DuringWatchAsync(Script s)
@@ -149,7 +196,7 @@ internal static class RollbackScripts
         await s.InstallAsync(first, s.Version());
         s.Active.Manager.OwnOptions[key] = first.Option!;
         s.World.Disturb();
-        var rollback = s.Command("module rollback");
+        var rollback = s.Call(new JsonObject { ["prefix"] = "module rollback", ["module"] = Module, ["from"] = "2" });
         await s.UntilAsync(() => s.World.Monitors.Options[key] == first.Option, "the earlier value in the section mgr");
         s.Active.Manager.OwnOptions.Clear();
         await s.ReplyAsync(rollback);

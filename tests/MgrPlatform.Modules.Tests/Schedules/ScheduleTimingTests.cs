@@ -72,7 +72,7 @@ public sealed class ScheduleTimingTests
     [Theory]
     [InlineData("secs", null, "every 5m", false)]
     [InlineData("secs", "2h", "every 2h", false)]
-    [InlineData("secs", "soon", "every 5m", false)]
+    [InlineData("secs", "soon", "", true)]
     [InlineData("secs", "0", "", false)]
     [InlineData("text", null, "", false)]
     [InlineData("text", "1d", "every 1d", false)]

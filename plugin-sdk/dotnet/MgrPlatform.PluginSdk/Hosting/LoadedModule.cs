@@ -22,6 +22,8 @@ internal sealed class LoadedModule
     private readonly CoalescedWork _apply;
     private readonly CoalescedWork _tell;
     private readonly List<string> _metricWarnings = [];
+    private volatile string? _invalidOption;
+    private volatile bool _isStarted;
 
     public LoadedModule(MgrModule module, ModuleHost host, ModuleServices? services, ILogger log, IHostChannel channel)
     {
@@ -42,7 +44,7 @@ internal sealed class LoadedModule
         _routes = new RouteTable(type, services, errors);
         errors.ThrowIfAny();
         HasServe = Overrides("ServeAsync", typeof(CancellationToken));
-        ApplyOptions();
+        _invalidOption = _options.Apply(Host.Options);
     }
 
     public MgrModule Module { get; }
@@ -54,8 +56,16 @@ internal sealed class LoadedModule
     /// <summary>The calls of ConfigChangedAsync that are under way.</summary>
     public Task ConfigChanges => _tell.Last;
 
-    /// <summary>Completes when the properties have the values that were told of: what the host asks later sees the change.</summary>
-    public Task OptionsApplied => _apply.Last;
+    /// <summary>Waits until the properties have the values that the host has sent. Call it before any code of the module.</summary>
+    /// <exception cref="ModuleCallException">A value is invalid. A property cannot fail when it is read, so the call fails.</exception>
+    public async Task WaitForOptionsAsync(CancellationToken cancellationToken)
+    {
+        await _apply.Last.WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (_invalidOption is { } problem)
+        {
+            throw new ModuleCallException(-ErrorCode.Invalid, problem);
+        }
+    }
 
     public JsonObject Declare(MetricBatch metrics)
     {
@@ -82,13 +92,11 @@ internal sealed class LoadedModule
 
     public JsonObject DescribeRoutes() => _routes.Describe();
 
-    /// <summary>This fails the start and not the load, because the operator needs the declarations to correct an option.</summary>
-    public void RequireValidOptions()
+    /// <summary>An invalid option fails the start and not the load, because the operator needs the declarations to correct it.</summary>
+    public Task PrepareStartAsync(CancellationToken cancellationToken)
     {
-        if (_services?.FindInvalidOptions() is { } problem)
-        {
-            throw new ModuleCallException(-ErrorCode.Invalid, problem);
-        }
+        _isStarted = true;
+        return RequireValidOptionsAsync(cancellationToken);
     }
 
     public async ValueTask<JsonObject> ReplyAsync(JsonElement parameters, CancellationToken cancellationToken)
@@ -103,7 +111,7 @@ internal sealed class LoadedModule
         };
         try
         {
-            await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await WaitForOptionsAsync(cancellationToken).ConfigureAwait(false);
             if (_commands.Find(context.Prefix) is not { } call)
             {
                 return CommandOutcome.Of(await Module.RunCommandAsync(context, cancellationToken).ConfigureAwait(false));
@@ -136,27 +144,26 @@ internal sealed class LoadedModule
 
     public async Task<JsonObject> MigrateStoreAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
-        await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
-        RequireValidOptions();
+        await RequireValidOptionsAsync(cancellationToken).ConfigureAwait(false);
         await Module.RunMigrateStoreAsync(parameters.GetProperty("from_version").GetInt32(), cancellationToken).ConfigureAwait(false);
         return [];
     }
 
     public async Task RunScheduleAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
-        await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await WaitForOptionsAsync(cancellationToken).ConfigureAwait(false);
         await _schedules.RunAsync(Module, parameters, cancellationToken).ConfigureAwait(false);
     }
 
     public async Task<JsonObject> RunJobAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
-        await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await WaitForOptionsAsync(cancellationToken).ConfigureAwait(false);
         return await _jobs.RunAsync(Module, parameters, cancellationToken).ConfigureAwait(false);
     }
 
     public async Task<JsonObject> HandleRouteAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
-        await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await WaitForOptionsAsync(cancellationToken).ConfigureAwait(false);
         return await _routes.HandleAsync(Module, parameters, cancellationToken).ConfigureAwait(false);
     }
 
@@ -171,7 +178,7 @@ internal sealed class LoadedModule
 
         var call = _commands.FindRemote(method) ?? throw new ModuleCallException(
             -ErrorCode.NotFound, $"module {Host.Identity.Module} has no method '{method}' for other modules; mark it with [RemoteMethod]");
-        await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await WaitForOptionsAsync(cancellationToken).ConfigureAwait(false);
         var positional = Replies.Member(parameters, "args") is { ValueKind: JsonValueKind.Array } list ? JsonArray.Create(list) : null;
         var named = Replies.Member(parameters, "kwargs") is { ValueKind: JsonValueKind.Object } map ? JsonObject.Create(map) : null;
         var result = await call.InvokeAsync(Module, positional, named ?? [], null, cancellationToken).ConfigureAwait(false);
@@ -192,6 +199,15 @@ internal sealed class LoadedModule
         Replies.Text(parameters, "inbuf_base64") is { } encoded ? Convert.FromBase64String(encoded)
         : Replies.Text(parameters, "inbuf") is { Length: > 0 } text ? Encoding.UTF8.GetBytes(text)
         : ReadOnlyMemory<byte>.Empty;
+
+    private async Task RequireValidOptionsAsync(CancellationToken cancellationToken)
+    {
+        await WaitForOptionsAsync(cancellationToken).ConfigureAwait(false);
+        if (_services?.FindInvalidOptions() is { } problem)
+        {
+            throw new ModuleCallException(-ErrorCode.Invalid, problem);
+        }
+    }
 
     /// <summary>A warning fails <c>check</c>. Invalid options are only a note, because they are not a mistake in the code.</summary>
     private void AddMistakes(JsonObject declarations)
@@ -230,19 +246,11 @@ internal sealed class LoadedModule
         Module.GetType().GetCustomAttributes<NotifyTypesAttribute>(inherit: true)
             .SelectMany(static attribute => attribute.Types).Distinct();
 
-    private void ApplyOptions()
-    {
-        foreach (var refused in _options.Apply(Host.Options))
-        {
-            _log.LogWarning("{Refused}", refused);
-        }
-    }
-
     private Task TakeOptionsAsync(CancellationToken cancellationToken)
     {
         try
         {
-            ApplyOptions();
+            _invalidOption = _options.Apply(Host.Options);
             _services?.OptionsSources.ForEach(NotifyChanged);
         }
         catch (Exception error)
@@ -270,7 +278,18 @@ internal sealed class LoadedModule
     {
         try
         {
-            await OptionsApplied.ConfigureAwait(false);
+            await _apply.Last.ConfigureAwait(false);
+            if (_invalidOption is { } problem)
+            {
+                // Background work would go on with the earlier value, which may be the default. This makes the host stop the run.
+                if (_isStarted)
+                {
+                    _channel.Notify("serve_ended", new JsonObject { ["error"] = new JsonObject { ["message"] = problem } });
+                }
+
+                return;
+            }
+
             await Module.RunConfigChangedAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

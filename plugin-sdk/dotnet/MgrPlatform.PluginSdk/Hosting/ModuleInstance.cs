@@ -97,7 +97,7 @@ public sealed class ModuleInstance : IAsyncDisposable
                 "initialize" => Initialize(parameters),
                 "migrate_store" => await Loaded().MigrateStoreAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "import_state" => await ImportStateAsync(parameters, cancellationToken).ConfigureAwait(false),
-                "start" => Start(),
+                "start" => await StartAsync(cancellationToken).ConfigureAwait(false),
                 "command" => _replyLimit.Apply(await Loaded().ReplyAsync(parameters, cancellationToken).ConfigureAwait(false)),
                 "schedule" or "job" => await RunWorkAsync(method, parameters, cancellationToken).ConfigureAwait(false),
                 "route" => _replyLimit.ApplyToRoute(await Loaded().HandleRouteAsync(parameters, cancellationToken).ConfigureAwait(false)),
@@ -298,17 +298,17 @@ public sealed class ModuleInstance : IAsyncDisposable
         var loaded = Loaded();
         if (Replies.Member(parameters, "state") is { } state)
         {
-            await loaded.OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await loaded.WaitForOptionsAsync(cancellationToken).ConfigureAwait(false);
             await loaded.Module.RunImportStateAsync(JsonNode.Parse(state.GetRawText())!, cancellationToken).ConfigureAwait(false);
         }
 
         return [];
     }
 
-    private JsonObject Start()
+    private async ValueTask<JsonObject> StartAsync(CancellationToken cancellationToken)
     {
         var loaded = Loaded();
-        loaded.RequireValidOptions();
+        await loaded.PrepareStartAsync(cancellationToken).ConfigureAwait(false);
         lock (_gate)
         {
             if (_started || _shutDown)
@@ -412,7 +412,7 @@ public sealed class ModuleInstance : IAsyncDisposable
             await loaded.Host.TaggedCommands.WhenDeliveredAsync(notification.Id, cancellationToken).ConfigureAwait(false);
         }
 
-        await loaded.OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await loaded.WaitForOptionsAsync(cancellationToken).ConfigureAwait(false);
         await loaded.Module.RunNotifyAsync(notification, cancellationToken).ConfigureAwait(false);
         return [];
     }

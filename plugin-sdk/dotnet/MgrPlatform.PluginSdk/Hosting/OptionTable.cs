@@ -85,25 +85,34 @@ internal sealed class OptionTable
         return list;
     }
 
-    /// <summary>Gives every property its stored value, or its default when nothing (or nothing of its type) is stored.</summary>
-    public IEnumerable<string> Apply(ModuleOptions stored)
+    /// <summary>Gives every property its stored value, or its default when nothing is stored. An invalid value is not applied.</summary>
+    /// <returns>The error about the first invalid value, or null. The properties must not be read after an error.</returns>
+    public string? Apply(ModuleOptions stored)
     {
-        var refused = new List<string>();
+        string? problem = null;
         foreach (var (name, owner, property, declared, fallback) in _options)
         {
             var option = stored.FindStored(name, declared.Localized);
             var value = fallback;
-            if (option is not null && !TryConvert(option, TypeOf(property), declared.Type, out value))
+            if (option is null || (option.Problem is null && TryConvert(option, TypeOf(property), declared.Type, out value)))
             {
-                value = fallback;
-                var shown = declared.Secret ? "the secret value" : $"'{option.Text}'";
-                refused.Add($"option {name}: {shown} is not a valid {ValueConversion.OptionType(TypeOf(property))}; the default is used");
+                property.SetValue(owner, value);
             }
-
-            property.SetValue(owner, value);
+            else
+            {
+                problem ??= option.Problem ?? Describe(stored.Module, option.Key, TypeOf(property), declared.Secret);
+            }
         }
 
-        return refused;
+        return problem;
+    }
+
+    /// <summary>The host checks the values only after the module has loaded, and does not know the range of a C# type.</summary>
+    private static string Describe(string module, string key, Type type, bool isSecret)
+    {
+        var remedy = isSecret ? $"module secret set {module} {key} -i FILE" : $"config set mgr mgr/{module}/{key} VALUE --force";
+        var expected = $"expected the type {TypeName.Of(type)}";
+        return $"the option mgr/{module}/{key} has an invalid value; {expected}; correct it with 'ceph {remedy}'";
     }
 
     // "declared" is null if the option's type follows from the property's type.

@@ -60,6 +60,22 @@ public sealed class OptionTable
         return value;
     }
 
+    /// <summary>Checks a value that was stored for other code, or with <c>config set --force</c>.</summary>
+    /// <param name="name">It may begin with a manager's name and a slash.</param>
+    /// <returns>Null if the value is valid, or if the option is not one of the module's own.</returns>
+    internal InvalidOption? CheckStored(string name, string text)
+    {
+        if (Find(name[(name.LastIndexOf('/') + 1)..]) is not { } option || EveryModule.Any(common => common.Name == option.Name))
+        {
+            return null;
+        }
+
+        // Every SDK reads these words, although Ceph does not. A default may be outside the range, for example 0 for "off".
+        var isValid = (option.Type == "bool" && text.ToLowerInvariant() is "yes" or "no" or "on" or "off")
+            || (OptionText.Read(option.Type, text) is { } value && (IsWithin(option, value) || value.Text == Default(option.Name)?.Text));
+        return isValid ? null : new InvalidOption(_module, name, Allowed(option), option.IsSecret);
+    }
+
     /// <summary>The declared default, or null when there is none or it is not of its type.</summary>
     public OptionValue? Default(string name) =>
         _byName.TryGetValue(name, out var option) && option.Default is { } given ? OptionText.Read(option.Type, Text(given)) : null;

@@ -17,8 +17,8 @@ internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules
     /// <summary>A step that keeps writing is never killed, so the wait for it needs its own end.</summary>
     private static readonly TimeSpan DataTimeout = TimeSpan.FromMinutes(15);
 
-    /// <summary>The monitors confirm <c>mgr module enable</c> a moment before the manager learns of it.</summary>
-    private static readonly TimeSpan EnableDelay = TimeSpan.FromSeconds(3);
+    /// <summary>The monitors confirm <c>mgr module enable</c> and <c>config set</c> a moment before the manager learns of it.</summary>
+    private static readonly TimeSpan ChangeDelay = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A command waits for the monitors as long as they are down, but the wait for a module must end at its timeout.</summary>
@@ -45,8 +45,8 @@ internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules
             var readiness = Readiness.Of(env, module, modules.Find(module));
             var now = env.Clock();
             end = readiness.IsChangingData && now - start < DataTimeout ? now + timeout : end;
-            var isDisabled = !wasEnabled && !env.Backend.EnabledModules.Contains(module) && now - start > EnableDelay;
-            if (readiness.HasFailed || isDisabled)
+            var isDisabled = !wasEnabled && !env.Backend.EnabledModules.Contains(module);
+            if (readiness.HasFailed || ((isDisabled || readiness.HasInvalidOption) && now - start > ChangeDelay))
             {
                 return readiness with { HasFailed = true };
             }

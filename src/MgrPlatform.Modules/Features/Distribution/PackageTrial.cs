@@ -4,9 +4,11 @@ using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Calls;
 using MgrPlatform.Modules.Control.Lifecycle.Stores;
 using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Options;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Features.Jobs;
+using MgrPlatform.Modules.Runs.Declarations;
 using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Modules.Features.Distribution;
@@ -34,6 +36,14 @@ internal sealed class PackageTrial(
         }
 
         var result = await LoadResult.LoadAsync(trial, commands, cancellationToken);
+        var installed = PackageRecords.Installations.Find(env.Backend.Store, module).Value?.Current;
+        if (installed?.Version != plugin.Version && !result.Declarations.Options.IsEmpty)
+        {
+            // This comes first, because such a value may be why the code reports that it cannot run.
+            var withoutReplaced = planner.Plan(module, newOptions.Keys.ToDictionary(static name => name, static _ => (string?)null));
+            await RequireValidOptionsAsync(plugin, result.Declarations, withoutReplaced, cancellationToken);
+        }
+
         if (result.Problem is { } problem)
         {
             var reason = problem.Replace(plugin.Folder, module, StringComparison.Ordinal);
@@ -41,7 +51,6 @@ internal sealed class PackageTrial(
         }
 
         // Nothing is taken away if the module's code is lost, or is this code. A package that has just arrived is not scanned yet.
-        var installed = PackageRecords.Installations.Find(env.Backend.Store, module).Value?.Current;
         var replaced = installed is not null && cache.Has(installed.Sha256, module)
             ? cache.FolderOf(installed.Sha256, module)
             : modules.Find(module)?.Plugin?.Folder;
@@ -55,5 +64,31 @@ internal sealed class PackageTrial(
         }
 
         return result;
+    }
+
+    /// <summary>Reads the values from the monitors, because the operator may have set one a moment ago.</summary>
+    private async Task RequireValidOptionsAsync(
+        Plugin plugin, ModuleDeclarations declarations, PendingChange change, CancellationToken cancellationToken)
+    {
+        var module = plugin.Name;
+        var table = new OptionTable(module, declarations.Options);
+        var shared = change.ApplyTo(await env.Backend.ReadSharedOptionsAsync(cancellationToken), module);
+        var own = await env.Backend.ReadOwnOptionsAsync(cancellationToken);
+        bool IsStoredSecret(InvalidOption option) => agents.Secrets.Find(module, option.Name) is not null;
+        IEnumerable<string> Describe(KeySnapshot values, string section, bool areSecrets = false) =>
+            from option in InvalidOption.FindAll(table, module, values, manager: null)
+            where IsStoredSecret(option) == areSecrets
+            select $"{option.Problem}; {agents.Secrets.AdviseOn(option, section)}";
+        string[] problems =
+        [
+            .. Describe(shared, "mgr"), .. Describe(own, $"mgr.{env.Backend.Identity.ManagerId}"),
+            .. Describe(agents.Secrets.GetOptions(), "mgr", areSecrets: true),
+        ];
+        if (problems.Length > 0)
+        {
+            throw new CommandException(
+                Errno.Invalid,
+                $"nothing was changed, because {module} {plugin.Version} cannot read a stored value: {string.Join('\n', problems)}");
+        }
     }
 }

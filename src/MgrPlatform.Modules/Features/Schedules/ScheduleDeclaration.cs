@@ -53,10 +53,14 @@ internal sealed record ScheduleDeclaration(
             return Timing;
         }
 
-        // As in the SDKs, a stored text that is not of the option's type gives way to the default.
         var key = StoreKey.Of(module, option.Name);
-        var stored = options.TryGetValue(key, out var text) ? OptionText.Read(option.Type, text) : null;
-        var value = (stored ?? OptionText.Read(option.Type, $"{option.Default}"))?.Text ?? "";
+        if (options.TryGetValue(key, out var text) && new OptionTable(module, [option]).CheckStored(option.Name, text) is { } invalid)
+        {
+            problem = invalid.Problem;
+            return null;
+        }
+
+        var value = OptionText.Read(option.Type, text ?? $"{option.Default}")?.Text ?? "";
         var seconds = value.Length == 0 ? 0 : IntervalTiming.ParseSeconds(value) / (option.Type == "millisecs" ? 1000 : 1);
         var timing = IntervalTiming.FromSeconds(seconds);
         if (timing is null && seconds != 0)

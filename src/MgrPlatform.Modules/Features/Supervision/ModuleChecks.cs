@@ -42,6 +42,11 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
             where problem.Length > 0
             select $"Module '{agent.Name}' still runs its old code, because the new code failed to load: {agent.AdaptHints(problem)}");
         registry.AddCheck(new("MGR_MODULE_DEPENDENCY", "have failed dependencies"), () => modules.All.SelectMany(FailedDependencies));
+        registry.AddCheck(new("MGR_MODULE_OPTION", "have an invalid option"), () =>
+            from agent in modules.All
+            where env.Backend.EnabledModules.Contains(agent.Name)
+            from problem in agent.DescribeInvalidOptions()
+            select $"Module '{agent.Name}' does not work: {problem}");
         registry.AddCheck(CheckKind.Limit, () => modules.All.SelectMany(OverLimits));
         registry.AddCheck(new("MGR_MODULE_SHARED", "may have crashed their shared process"), () => shared.Culprits);
         registry.AddCheck(new("MGR_MODULE_LEAK", "could not be unloaded"), () => runtimes.Leaks);

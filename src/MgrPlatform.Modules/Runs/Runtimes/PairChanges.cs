@@ -15,13 +15,14 @@ internal static class PairChanges
 
     /// <summary>Uses as many messages as it needs. A run that misses a change would keep a stale value, so it is killed.</summary>
     /// <param name="changes">Names without the module's prefix. A null value is a removal.</param>
-    public static void Send(IRunner runner, string method, IEnumerable<Change> changes)
+    /// <param name="options">The options that the runner has declared, if it must be notified of invalid values.</param>
+    public static void Send(IRunner runner, string method, IEnumerable<Change> changes, OptionTable? options = null)
     {
         try
         {
             foreach (var batch in Batches(changes))
             {
-                runner.Notify(method, writer => Write(writer, method, batch));
+                runner.Notify(method, writer => Write(writer, method, batch, options));
             }
         }
         catch (Exception error)
@@ -53,7 +54,7 @@ internal static class PairChanges
         }
     }
 
-    private static void Write(Utf8JsonWriter writer, string method, List<Change> changes)
+    private static void Write(Utf8JsonWriter writer, string method, List<Change> changes, OptionTable? options)
     {
         var set = changes.FindAll(static change => change.Value is not null);
         writer.WriteStartObject("set");
@@ -73,6 +74,17 @@ internal static class PairChanges
         if (method == Options)
         {
             NormalizedOptions.Write(writer, set!);
+            WriteInvalid(writer, [.. set.Select(change => options?.CheckStored(change.Key, change.Value!)).OfType<InvalidOption>()]);
+        }
+    }
+
+    private static void WriteInvalid(Utf8JsonWriter writer, List<InvalidOption> invalid)
+    {
+        if (invalid.Count > 0)
+        {
+            writer.WriteStartObject("invalid");
+            invalid.ForEach(option => writer.WriteString(option.Name, option.Problem));
+            writer.WriteEndObject();
         }
     }
 }

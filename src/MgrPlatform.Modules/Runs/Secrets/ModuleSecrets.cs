@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Options;
 using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Runs.Declarations;
 
@@ -54,6 +55,20 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
         var exposed = declarations.Options.Where(static option => option.IsSecret)
             .Select(option => view.Plain.GetValueOrDefault(StoreKey.Of(module, option.Name)));
         return stored.Select(static secret => secret.Value.Value).Concat(exposed.OfType<string>());
+    }
+
+    /// <summary>The commands that replace an invalid value. The monitors may know another version's type, hence <c>--force</c>.</summary>
+    /// <param name="section">The section of the configuration database that has the value.</param>
+    public string AdviseOn(InvalidOption option, string section)
+    {
+        var secret = $"{option.Module} {option.Name}";
+        if (Find(option.Module, option.Name) is not null)
+        {
+            return $"replace it with 'ceph module secret set {secret} -i FILE', or remove it with 'ceph module secret rm {secret}'";
+        }
+
+        var removal = $"remove it with 'ceph config rm {section} {option.Key}'";
+        return option.IsSecret ? removal : $"correct it with 'ceph config set {section} {option.Key} VALUE --force', or {removal}";
     }
 
     /// <summary>Stores or (null) removes a secret, and then removes the option's value from the configuration database.</summary>

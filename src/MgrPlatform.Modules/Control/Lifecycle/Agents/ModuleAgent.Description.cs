@@ -32,6 +32,17 @@ internal sealed partial class ModuleAgent
             ?? (Description is { } known && known.Stamp == plugin.Stamp ? known.Problem : "")
         : "";
 
+    /// <summary>A message with the remedy for each stored value that the module cannot read. Modules for ceph-mgr have none.</summary>
+    public IEnumerable<string> DescribeInvalidOptions()
+    {
+        // A description of other code says nothing about the values that the present code allows.
+        var plugin = Loaded?.Plugin ?? (Plugin is { } found && Description?.Stamp == found.Stamp ? found : null);
+        return plugin is { IsCephPlugin: false } && Options is { } table
+            ? InvalidOption.FindAll(table, Name, OptionsFor(plugin), _env.Backend.Identity.ManagerId)
+                .Select(option => $"{option.Problem}; {_shared.Secrets.AdviseOn(option, "mgr")}")
+            : [];
+    }
+
     public void Remember(ModuleDescription description) => Volatile.Write(ref _description, description);
 
     /// <summary>Takes a description that an earlier host stored, unless the module has been loaded meanwhile.</summary>

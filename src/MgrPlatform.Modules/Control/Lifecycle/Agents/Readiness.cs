@@ -19,6 +19,9 @@ internal sealed record Readiness(TimeSpan? ServingFor, string? Problem)
     /// <summary>Its data is being converted or replaced, which may take long and has its own timeout.</summary>
     public bool IsChangingData { get; init; }
 
+    /// <summary>Its only problem is a stored value, which waiting does not correct.</summary>
+    public bool HasInvalidOption { get; init; }
+
     public static Readiness Of(HostEnvironment env, string module, ModuleAgent? agent)
     {
         if (agent is null)
@@ -49,8 +52,10 @@ internal sealed record Readiness(TimeSpan? ServingFor, string? Problem)
             _ => null,
         };
         var isDown = snapshot.State is ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported;
-        return new Readiness(servingFor, problem)
+        var invalid = problem is null ? agent.DescribeInvalidOptions().FirstOrDefault() : null;
+        return new Readiness(servingFor, invalid is null ? problem : agent.AdaptHints($"module '{module}' does not work: {invalid}"))
         {
+            HasInvalidOption = invalid is not null,
             HasFailed = !snapshot.IsLoading && (isDown || snapshot.ReloadProblem.Length > 0),
             IsChangingData = run?.Phase == RunPhase.Migrating || (change?.Data is not null && snapshot.BlockedBy is null),
         };

@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Control.Lifecycle.Stores;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Options;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Runs.Declarations;
 using MgrPlatform.Modules.Runs.Logs;
@@ -20,7 +21,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
 {
     // A change that is pushed while a run's 'initialize' is being written must not be sent ahead of it: the runner would ignore it.
     private readonly Lock _pushOrder = new();
-    private readonly List<(IRunner Runner, Plugin Plugin)> _runners = [];
+    private readonly List<(IRunner Runner, Plugin Plugin, OptionTable? Options)> _runners = [];
     private ImmutableList<IRunner> _loading = [];
 
     /// <summary>The runners that have not responded to <c>initialize</c> yet.</summary>
@@ -30,7 +31,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
     {
         lock (_pushOrder)
         {
-            foreach (var (runner, plugin) in _runners.ToArray())
+            foreach (var (runner, plugin, options) in _runners.ToArray())
             {
                 HashSet<string> withheld = [];
                 if (method == PairChanges.Options)
@@ -39,7 +40,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
                     withheld.UnionWith(agent.FindKeptOptions(plugin).Select(static option => option.Key));
                 }
 
-                PairChanges.Send(runner, method, changes.Where(change => !withheld.Contains(change.Key)));
+                PairChanges.Send(runner, method, changes.Where(change => !withheld.Contains(change.Key)), options);
             }
         }
     }
@@ -66,7 +67,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
             RunnerCall call;
             lock (_pushOrder)
             {
-                _runners.Add((runner, start.Plugin));
+                _runners.Add((runner, start.Plugin, null));
                 IEnumerable<KeyValuePair<string, string>> remaining = [];
                 var options = agent.OptionsFor(start.Plugin);
                 var store = agent.TrialStore ?? StoreTransaction.ApplyTo(env.Backend.Store, agent.Name);
@@ -90,6 +91,11 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
                     $"it has store_version {version}, but no migration step; add migrate_store (Python), migrateStore (JavaScript) "
                         + "or MigrateStoreAsync (.NET), which may be empty",
                     isPermanent: true);
+            }
+
+            if (purpose != RunPurpose.Describe && !start.Plugin.IsCephPlugin)
+            {
+                CheckOptions(runner, start.Plugin, new OptionTable(agent.Name, declarations.Options));
             }
 
             var isPartial = purpose == RunPurpose.Standby && start.Plugin.ServesStandby;
@@ -133,6 +139,19 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
         finally
         {
             ImmutableInterlocked.Update(ref _loading, runners => runners.Remove(runner));
+        }
+    }
+
+    /// <summary>Only the declarations show which values are invalid, so the runner gets those values again, marked as such.</summary>
+    private void CheckOptions(IRunner runner, Plugin plugin, OptionTable table)
+    {
+        lock (_pushOrder)
+        {
+            _runners[_runners.FindIndex(entry => entry.Runner == runner)] = (runner, plugin, table);
+            var stored = agent.OptionsFor(plugin);
+            var invalid = InvalidOption.FindAll(table, agent.Name, stored, env.Backend.Identity.ManagerId)
+                .Select(option => new KeyValuePair<string, string?>(option.Name, stored[option.Key]));
+            PairChanges.Send(runner, PairChanges.Options, invalid, table);
         }
     }
 }
