@@ -28,12 +28,14 @@ from mgrp_runtime.records import (FixReview, PlacementBucket, PlacementOsd, Prev
                                   PreviewSpace, PreviewState, PreviewStep, PreviewUsage, ProposedFix, RuleLevel, RuleNeeds, RuleShortage)
 from mgrp_runtime.routes import Request, Response, call_route, route
 from mgrp_runtime.schedules import ScheduleRun, cron, every, now
+from mgrp_runtime.server_events import EventStream, ServerEvent
 from mgrp_runtime.shapes import Field
 from mgrp_runtime.tables import Column, Table, Tables
 from mgrp_runtime.transactions import Transaction, transaction
 
 __all__ = [
     "Argument", "Column", "Counter", "Field", "Gauge", "Histogram", "Request", "Response", "ScheduleRun", "Table", "Tables",
+    "EventStream", "ServerEvent",
     "Df", "FsMap", "Health", "OsdMap", "OsdStats", "PgSummary",
     "PlacementBucket", "PlacementLimit", "PlacementModel", "PlacementOsd", "PlacementPg", "PlacementPool", "ShardMove", "WhatIfResult",
     "Finding", "Findings", "FindingsSection",

@@ -33,6 +33,10 @@ class CallRefused(HostError):
     """If a command does not catch it, the caller gets its errno and message, and no traceback."""
 
 
+class StreamError(ConnectionAbortedError):
+    """A streamed body was aborted or cancelled, which is not a failure of the module."""
+
+
 class NoClusterAccess(RuntimeError):
     """A feature is unavailable, because it exists only in ceph-mgr, or because it needs a missing package or a real cluster."""
 

@@ -17,9 +17,9 @@ if TYPE_CHECKING:
 _numbers = itertools.count(1)
 
 
-def write(folder: str, value: bytes) -> str:
+def write(folder: str, value: bytes, extension: str = "json") -> str:
     """Writes an encoded value for the host, which deletes the file. Returns its path."""
-    path = os.path.join(folder, f"{os.getpid()}.{next(_numbers)}.json")
+    path = os.path.join(folder, f"{os.getpid()}.{next(_numbers)}.{extension}")
     try:
         with open(path, "xb") as file:
             file.write(value)

@@ -50,6 +50,15 @@ def to_reply(result: Any) -> dict[str, Any]:
     return reply
 
 
+def encode_objects(value: Any) -> bytes:
+    """JSON for a value that can have a dataclass or an enum. Values without them are encoded without a pass over them."""
+    try:
+        return encode(value)
+    except TypeError:
+        from .shapes import plain
+        return encode(plain(value))
+
+
 def _describe(value: Any) -> str:
     return "%s (%.60r)" % (type(value).__name__, value)
 

@@ -6,14 +6,26 @@ import inspect
 import typing
 from typing import Any
 
-from .shapes import Collection, InvalidRequest, Named, Scalar, Shape, leaves, plain
+from .shapes import Collection, InvalidRequest, Named, Scalar, Shape, is_bytes, leaves, plain
+
+BINARY = "application/octet-stream"
+
+
+class UnreadableBody(InvalidRequest):
+    """The body is encoded or partial, so its bytes are not the client's text."""
+
+    def __init__(self, status: int, message: str):
+        super().__init__(message)
+        self.status = status
 
 
 class RouteRequest(typing.Protocol):
     params: dict[str, str]
     query: dict[str, list[str]]
     headers: dict[str, str]
-    body: bytes
+
+    @property
+    def body(self) -> bytes: ...
 
     def json(self) -> Any: ...
 
@@ -26,6 +38,7 @@ class Input:
         self.shape = shape
         self._default = parameter.default
         self.is_required = parameter.default is parameter.empty
+        self.is_raw = is_bytes(shape)
         inner = shape.inner()
         self._is_list = isinstance(inner, Collection) and inner.kind is list
         choices = leaves(inner.item if isinstance(inner, Collection) and self._is_list else inner)
@@ -36,10 +49,10 @@ class Input:
         texts = request.query.get(self.name)
         if self.place == "body":
             if texts:
-                raise InvalidRequest("%s must be sent as the JSON body, not in the query" % self.name)
+                raise InvalidRequest("%s must be sent as the %s, not in the query" % (self.name, "body" if self.is_raw else "JSON body"))
             if request.body or self.is_required:
                 try:
-                    values[self.name] = self.shape.read(request.json(), "$")
+                    values[self.name] = self.shape.read(request.body, "the body") if self.is_raw else self.shape.read(request.json(), "$")
                 except RecursionError:
                     raise InvalidRequest("the request's body is nested too deeply") from None
             return
@@ -71,11 +84,13 @@ class Input:
 
     def describe(self, named: Named) -> dict[str, Any]:
         schema = self.shape.schema(named, is_input=True)
-        if self.place == "body":
+        if self.place == "body" and not self.is_raw:
             return {"required": self.is_required, "schema": schema}
         choices = [choice for choice in schema.pop("anyOf", []) if choice.get("type") != "null"]  # A URL has no null.
         if choices:
             schema.update(choices[0] if len(choices) == 1 else {"anyOf": choices})
+        if self.is_raw:
+            return {"required": self.is_required, "media": BINARY, "schema": schema}
         if isinstance(default := plain(self._default), (str, int, bool)):
             schema["default"] = default
         return {"name": self.name, "in": self.place, "required": self.is_required, "schema": schema}
@@ -85,6 +100,8 @@ def names_in_body(request: RouteRequest) -> typing.Collection[str]:
     """The members of a JSON object or the fields of a form."""
     try:
         body = request.json()
+    except UnreadableBody:
+        raise
     except InvalidRequest:
         if not request.headers.get("content-type", "").lower().startswith("application/x-www-form-urlencoded"):
             return ()

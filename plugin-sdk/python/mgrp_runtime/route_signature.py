@@ -6,17 +6,21 @@ import builtins
 import enum
 import functools
 import inspect
+import io
 import re
 import typing
+from collections import abc
 from typing import Any, Callable, Mapping
 
 from .argtypes import _without_alias, signature_of
-from .route_inputs import Input, RouteRequest, names_in_body
+from .route_inputs import BINARY, Input, RouteRequest, names_in_body
+from .server_events import EventStream
 from .shapes import (Choice, Collection, Either, Field, InvalidRequest, Limited, Named, Opaque, Record, Scalar, Schema, Shape,
-                     Unresolved, alternatives, find, is_dataclass, leaves, resolve, shape_of)
+                     Unresolved, alternatives, find, is_bytes, is_dataclass, leaves, resolve, shape_of)
 
 _ANY_MEDIA = "*/*"
 _JSON = "application/json"
+_BYTES = {"type": "string", "format": "binary"}
 _NONE = type(None)
 
 
@@ -61,7 +65,8 @@ def _class_variables(function: Any, namespace: dict[str, Any]) -> dict[str, Any]
 class RouteSignature:
     """Computed once for each method. `problem` is set if no request could call it."""
 
-    def __init__(self, method: Callable[..., Any], path: str, responses: Mapping[int, Any] | None):
+    def __init__(self, method: Callable[..., Any], path: str, responses: Mapping[int, Any] | None, is_streaming: bool = False):
+        self._is_streaming = is_streaming
         self._signature = signature_of(method)
         self._namespace = getattr(inspect.unwrap(method), "__globals__", {})
         self._class_variables = _class_variables(inspect.unwrap(method), self._namespace)
@@ -97,6 +102,12 @@ class RouteSignature:
             self._unread_names.append(first.name)
         self._unread_placeholder = self._find_unread_placeholder(placeholders)
 
+    def find_streaming_problem(self) -> str | None:
+        """Why the method cannot take its body as a stream."""
+        if self._body is not None:
+            return "'%s' cannot be its body; read request.stream instead" % self._body.name
+        return None if self._has_request else "it needs a parameter of the type Request, to read request.stream"
+
     def _takes_request(self, first: inspect.Parameter) -> bool:
         """False if the parameter is an argument of a command, where a request would count as a flag that is set."""
         hint = self._hint(first.annotation)
@@ -130,10 +141,10 @@ class RouteSignature:
         bound = Input(parameter, shape_of(hint, {}), path)
         if parameter.annotation is parameter.empty or parameter.kind is parameter.POSITIONAL_ONLY:
             self.problem = "'%s' needs a type annotation, and must not be positional-only" % parameter.name
-        elif isinstance(opaque := find(bound.shape, lambda shape: isinstance(shape, Opaque)), Opaque):
+        elif not bound.is_raw and isinstance(opaque := find(bound.shape, lambda shape: isinstance(shape, Opaque)), Opaque):
             kind = "an annotation that cannot be evaluated" if opaque.hint is Unresolved else "the type %s" % opaque.hint
-            self.problem = "'%s' has %s; use str, int, float, bool, Literal, Enum, list, dict, TypedDict or a dataclass" % (
-                parameter.name, kind)
+            self.problem = "'%s' has %s; use str, int, float, bool, Literal, Enum, list, dict, TypedDict or a dataclass, or bytes for the " \
+                "raw body" % (parameter.name, kind)
         elif isinstance(limited := find(bound.shape, _has_useless_limit), Limited):
             self.problem = "'%s' has a Field whose %s does not apply to its type" % (parameter.name, limited.find_useless_limit())
         elif bound.place == "body" and any(other.place == "body" for other in self._inputs):
@@ -147,7 +158,7 @@ class RouteSignature:
         hint = self._hint(private.annotation)
         if hint is Unresolved:
             return not self._has_request or _has_hidden_field(private.annotation, hint)
-        return _is_body_type(shape_of(hint, {}))
+        return _is_body_type(shape := shape_of(hint, {})) or (is_bytes(shape) and not self._has_request)
 
     def _find_unread_placeholder(self, placeholders: list[str]) -> str | None:
         """If a parameter has no default, its decorator or its handler can read the placeholder from the request."""
@@ -176,11 +187,11 @@ class RouteSignature:
         """Otherwise the handler would act on a default, such as `dry_run=False`, while the client relies on its own value."""
         if unread := self._unread_placeholder or next((name for name in self._unread_names if request.query.get(name)), None):
             raise InvalidRequest("this route does not accept the parameter %s" % unread)
-        if not request.body:
+        if self._is_streaming or not request.body:
             return
         if self._unread_body is not None:
             raise InvalidRequest("this route does not accept a body for %s" % self._unread_body)
-        if self._has_request:
+        if self._has_request or (self._body and self._body.is_raw):
             return
         readers = leaves(self._body.shape) if self._body else []
         absent = self._unread_names + [one.name for one in self._inputs if one.place == "query" and not request.query.get(one.name)]
@@ -202,7 +213,9 @@ class RouteSignature:
         description: dict[str, Any] = {
             "parameters": [bound.describe(named) for bound in self._inputs if bound.place != "body"],
             "responses": self._describe_responses(named)}
-        if http_method not in ("GET", "DELETE") and (self._request_is_first or self._request_name):
+        if self._is_streaming:
+            description["body"] = {"required": True, "media": BINARY, "schema": _BYTES}
+        elif http_method not in ("GET", "DELETE") and (self._request_is_first or self._request_name):
             description["body"] = {"required": False, "schema": {}}
         description.update(("body", bound.describe(named)) for bound in self._inputs if bound.place == "body")
         return description
@@ -229,8 +242,10 @@ class RouteSignature:
                 return {_ANY_MEDIA: {}}
             if hint is str:
                 content["text/plain"] = {"type": "string"}
-            elif hint in (bytes, bytearray):
-                content["application/octet-stream"] = {"type": "string", "format": "binary"}
+            elif hint is EventStream:
+                content["text/event-stream"] = {"type": "string"}
+            elif hint in (bytes, bytearray) or _is_stream_type(hint):
+                content[BINARY] = _BYTES
             elif hint not in (None, _NONE):
                 shapes.append(shape := shape_of(hint, {}))
                 if isinstance(inner := shape.inner(), Scalar) and inner.kind is str and not _is_plain_enum(inner):
@@ -238,6 +253,13 @@ class RouteSignature:
         if shapes:
             content[_JSON] = (shapes[0] if len(shapes) == 1 else Either(shapes)).schema(named, is_input=False)
         return content
+
+
+def _is_stream_type(hint: Any) -> bool:
+    origin = typing.get_origin(hint) or hint
+    if origin is abc.Iterable:  # Any other iterable can be a list, which is sent as JSON.
+        return typing.get_args(hint) == (bytes,)
+    return isinstance(origin, type) and issubclass(origin, (abc.Iterator, io.IOBase, typing.IO))
 
 
 def _is_plain_enum(shape: Scalar) -> bool:

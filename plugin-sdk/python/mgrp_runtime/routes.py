@@ -4,18 +4,24 @@ from __future__ import annotations
 
 import base64
 import errno
+import functools
 import inspect
+import io
 import json as jsonlib
 import sys
+import threading
 import types
-from typing import Any, Callable, Mapping, Sequence, TypeVar
+from typing import IO, Any, BinaryIO, Callable, Iterator, Mapping, Sequence, TypeVar
 
+from .errors import StreamError
 from .findings import Findings
 from .handlers import Handler, Handlers, description
 from .host import current
-from .replies import deliberate_error, to_reply
+from .replies import deliberate_error, encode_objects, to_reply
+from .route_inputs import UnreadableBody
 from .route_signature import RouteSignature
-from .shapes import InvalidRequest, Named, plain
+from .server_events import EventStream
+from .shapes import InvalidRequest, Named, is_dataclass, plain
 from .tables import Table, Tables, json_default, members_of, needs_rendering
 
 _F = TypeVar("_F", bound=Callable[..., Any])
@@ -39,23 +45,51 @@ class Request:
         self.query: dict[str, list[str]] = params.get("query") or {}
         self.headers: dict[str, str] = params.get("headers") or {}
         """The names are in lowercase."""
-        self.body: bytes = _body_of(params)
-        """The body as bytes."""
         self.caller: str = params.get("caller") or ""
         """The identity of the API key. By default, it is the name of the key."""
         self.key_kind: str = params.get("key_kind") or "unknown"
         """The kind of that key: "full", "read_only", "module", "module_admin" or, if not reported, "unknown"."""
+        self._body: bytes = params.get("body", b"")
+        self._call = params.get("call")
+
+    @functools.cached_property
+    def body(self) -> bytes:
+        """The body as bytes. A route with `max_body_bytes` has only `stream`."""
+        if self._call is not None and self._call.is_streaming:
+            raise RuntimeError("this route has max_body_bytes, so it must read its body from request.stream")
+        return self._body
+
+    @functools.cached_property
+    def stream(self) -> BinaryIO:
+        """The body as a binary file, which is readable until the response is complete.
+
+        If the body is cut off, a read raises a ConnectionAbortedError, so an empty read means that the body is complete.
+        """
+        return (self._call and self._call.stream) or io.BufferedReader(io.BytesIO(self._body))  # type: ignore[arg-type]
+
+    @functools.cached_property
+    def cancelled(self) -> threading.Event:
+        """Set when the request's stream is aborted, and when a streamed response is over for any reason, such as a disconnect."""
+        return threading.Event() if self._call is None else self._call.create_event()
 
     @property
     def text(self) -> str:
-        """The body as UTF-8. Invalid text raises an error, which becomes status 400 if it is not caught."""
+        """The body as UTF-8. Raises a ValueError for invalid text, which becomes status 400 if it is not caught.
+
+        So does a body with a `content-range`. For a body with a `content-encoding`, the status is 415.
+        """
+        body = self.body
+        if (encoding := self.headers.get("content-encoding", "")).strip().lower() not in ("", "identity"):
+            raise UnreadableBody(415, "this route does not accept a body with the content-encoding '%.60s'" % encoding)
+        if "content-range" in self.headers:
+            raise UnreadableBody(400, "this route does not accept a body with a content-range")
         try:
-            return self.body.decode("utf-8-sig")
+            return body.decode("utf-8-sig")
         except UnicodeDecodeError:
             raise InvalidRequest("the request's body is not UTF-8") from None
 
     def json(self) -> Any:
-        """The parsed body. Raises a ValueError for invalid JSON, which becomes status 400 if it is not caught."""
+        """The parsed `text`. Raises a ValueError for invalid JSON, which becomes status 400 if it is not caught."""
         text = self.text
         try:
             return jsonlib.loads(text)
@@ -64,13 +98,18 @@ class Request:
 
 
 class Response:
-    """A response with a status or headers of its own. Give either `body` or `json`."""
+    """A response with a status or headers of its own. Give either `body` or `json`.
 
-    def __init__(self, body: str | bytes = "", *, status: int = 200, headers: Mapping[str, str] | None = None, json: Any = _NO_JSON):
+    A file, an iterator or an `EventStream` is streamed, as if the `route` had returned it.
+    """
+
+    def __init__(self, body: str | bytes | IO[bytes] | io.IOBase | Iterator[bytes | str] | EventStream = "", *, status: int = 200,
+                 headers: Mapping[str, str] | None = None, json: Any = _NO_JSON):
         if json is not _NO_JSON and body:
             raise ValueError("a Response has either a body or json, not both")
-        if not isinstance(body, (str, bytes, bytearray)):
-            raise TypeError("the body of a Response must be str or bytes, not %s; pass other values as json=" % type(body).__name__)
+        if not isinstance(body, (str, bytes, bytearray)) and not _is_stream(body):
+            raise TypeError("the body of a Response must be str or bytes, a binary file, an iterator or an EventStream, not %s; "
+                            "pass other values as json=" % type(body).__name__)
         if not 200 <= status <= 599:
             raise ValueError("the status of a Response must be from 200 to 599, not %r" % status)
         self.status: int = int(status)
@@ -84,6 +123,8 @@ class Response:
     def body(self) -> bytes:
         if self._json is not _NO_JSON:
             return jsonlib.dumps(self._json, default=json_default).encode()
+        if not isinstance(self._content, (str, bytes, bytearray)):
+            raise TypeError("the body of this Response is a stream, which only its client can read")
         return self._content.encode() if isinstance(self._content, str) else bytes(self._content)
 
     @property
@@ -93,26 +134,33 @@ class Response:
     def json(self) -> Any:
         return jsonlib.loads(self.body)
 
-    def to_wire(self) -> dict[str, Any]:
+    def to_wire(self, has_objects: bool = False) -> dict[str, Any]:
+        """The result of `route`. It has a `body` or a `stream` for a frame, or else the `json` that the host renders."""
         result: dict[str, Any] = {"status": self.status, "headers": self.headers}
         if self._findings is not None:
-            result["findings"] = self._findings
+            return dict(result, json=self._json, findings=self._findings)
         if isinstance(self._json, (Table, Tables)) and needs_rendering(self._json):
-            result.update(members_of(self._json))
+            return dict(result, json=self._json, **members_of(self._json))
+        media = None
         if self._json is not _NO_JSON:
-            result["json"] = self._json
+            result["body"], media = encode_objects(plain(self._json) if has_objects else self._json), "application/json"
         elif isinstance(self._content, str):
+            result["body"], media = self._content.encode("utf-8", "replace"), "text/plain; charset=utf-8"
+        elif isinstance(self._content, (bytes, bytearray)):
             result["body"] = self._content
         else:
-            result["body_base64"] = base64.b64encode(self._content).decode()
+            from .streamed_bodies import open_body
+            stream = result["stream"] = open_body(self._content)
+            media = "text/event-stream" if isinstance(self._content, EventStream) else None
+            if stream.file is not None:
+                result["file"] = stream.file
+        if media is not None and not (self.headers and "content-type" in map(str.lower, self.headers)):
+            result["headers"] = {**self.headers, "content-type": media}
         return result
 
-    @staticmethod
-    def from_wire(result: Mapping[str, Any]) -> Response:
-        return Response(_body_of(result), status=result["status"], headers=result.get("headers"), json=result.get("json", _NO_JSON))
 
-
-def route(method: str, path: str, *, perm: str | None = None, responses: Mapping[int, Any] | None = None) -> Callable[[_F], _F]:
+def route(method: str, path: str, *, perm: str | None = None, responses: Mapping[int, Any] | None = None,
+          max_body_bytes: int | None = None) -> Callable[[_F], _F]:
     """Serve the method under /api/v2/module/NAME/routes: `@route("GET", "/osds/{id}")`.
 
     The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, what a command returns, or any
@@ -121,8 +169,14 @@ def route(method: str, path: str, *, perm: str | None = None, responses: Mapping
     methods. "admin" allows only an administrator's keys. If the method is also a command, the default is "admin" for the
     command's permission "*", and "rw" for any other except "r".
 
-    Annotated parameters are read from the path, the query and the body. A method that returns a `Response` lists the
-    type of the body for each of its statuses in `responses`, for the OpenAPI document: `{201: Share, 304: None}`.
+    Annotated parameters are read from the path, the query and the body. One of the type `bytes` gets the raw body. A method that
+    returns a `Response` lists the type of the body for each of its statuses in `responses`, for the OpenAPI document:
+    `{201: Share, 304: None}`.
+
+    To stream the response, return an open binary file, an iterator of bytes or str, or an `EventStream`. The SDK closes it. A regular
+    file is sent from its current position, and supports `Range`. A generator starts after the status was sent, so an exception in it
+    aborts the transfer. With `max_body_bytes`, the method reads a body of up to that size from `request.stream`. Such a method,
+    and every generator, runs on its own thread, at the same time as the module's other handlers.
     """
     verb = str(method).upper()
     if verb not in _METHODS:
@@ -133,11 +187,15 @@ def route(method: str, path: str, *, perm: str | None = None, responses: Mapping
         raise ValueError("the perm of a route must be 'r', 'rw' or 'admin', not %r" % perm)
     if not all(isinstance(status, int) and 200 <= status <= 599 for status in responses or ()):
         raise ValueError("the keys of a route's responses must be statuses from 200 to 599, not %r" % list(responses or ()))
+    if max_body_bytes is not None and (type(max_body_bytes) is not int or max_body_bytes < 1):
+        raise ValueError("the max_body_bytes of a route must be a positive int, not %r" % (max_body_bytes,))
 
     def decorate(function: _F) -> _F:
         if inspect.iscoroutinefunction(function):
             raise TypeError("the route %s is async; use a plain method" % function.__qualname__)
-        declaration = {"method": verb, "path": path, "desc": description(function), "perm": perm}
+        declaration: dict[str, Any] = {"method": verb, "path": path, "desc": description(function), "perm": perm}
+        if max_body_bytes is not None:
+            declaration["max_body_bytes"] = max_body_bytes
         _Route("%s %s" % (verb, path), declaration, responses).mark(function)
         return function
     return decorate
@@ -150,23 +208,30 @@ def call_route(module: str, method: str, path: str, *, query: Mapping[str, Seque
 
     `path` is percent-encoded. A route with the permission "admin" needs `may_write` and the `key_kind` "full" or "module_admin".
     """
-    return Response.from_wire(current().call_route({
+    result = current().call_route({
         "module": module, "method": method.upper(), "path": path,
         "query": {name: [values] if isinstance(values, str) else list(values) for name, values in (query or {}).items()},
         "headers": {name.lower(): value for name, value in (headers or {}).items()},
         "body_base64": base64.b64encode(body).decode(), "caller": caller, "may_write": may_write,
-        **({} if key_kind is None else {"key_kind": key_kind})}))
+        **({} if key_kind is None else {"key_kind": key_kind})})
+    return Response(base64.b64decode(result["body_base64"]), status=result["status"], headers=result.get("headers"))
 
 
-def _body_of(message: Mapping[str, Any]) -> bytes:
-    if "body_base64" in message:
-        return base64.b64decode(message["body_base64"])
-    return str(message.get("body") or "").encode()
+def _is_stream(value: Any) -> bool:
+    """A value that is sent as JSON can also have members named `read` and `close`."""
+    if isinstance(value, (dict, list, tuple)) or is_dataclass(value):
+        return False
+    is_file = callable(getattr(value, "read", None)) and callable(getattr(value, "close", None))
+    return is_file or isinstance(value, EventStream) or hasattr(type(value), "__next__")
+
+
+def _status_response(status: int, message: str) -> Response:
+    """The header makes the host send it as problem details."""
+    return Response(status=status, headers={"x-mgrp-error": "1"}, json={"error": message})
 
 
 def _error_response(retval: int, message: str) -> Response:
-    """The header makes the host send it as problem details."""
-    return Response(status=_STATUS_BY_ERRNO.get(-retval, 500), headers={"x-mgrp-error": "1"}, json={"error": message})
+    return _status_response(_STATUS_BY_ERRNO.get(-retval, 500), message)
 
 
 def _is_command_result(result: Any) -> bool:
@@ -185,7 +250,7 @@ def _to_response(result: Any) -> Response:
         return result
     if result is None:
         return Response(status=204)
-    if isinstance(result, (str, bytes, bytearray)):
+    if isinstance(result, (str, bytes, bytearray)) or _is_stream(result):
         return Response(result)
     return Response(json=result)
 
@@ -211,13 +276,19 @@ class _Route(Handler):
     def _signature(self, method: Callable[..., Any]) -> RouteSignature:
         function = getattr(method, "__func__", method)
         if (signature := self._signatures.get(function)) is None:
-            signature = self._signatures[function] = RouteSignature(method, self.declaration["path"], self._responses)
+            signature = self._signatures[function] = RouteSignature(
+                method, self.declaration["path"], self._responses, "max_body_bytes" in self.declaration)
         return signature
 
     def _signature_in(self, cls: type, method: str) -> RouteSignature | None:
         member = getattr(cls, method)
         is_instance_method = isinstance(inspect.getattr_static(cls, method), types.FunctionType)
         return self._signature(types.MethodType(member, cls) if is_instance_method else member) if callable(member) else None
+
+    def check(self, cls: type, method: str) -> None:
+        signature = self._signature_in(cls, method) if "max_body_bytes" in self.declaration else None
+        if signature is not None and (problem := signature.find_streaming_problem()) is not None:
+            raise TypeError("the route %s has max_body_bytes, so %s" % (method, problem))
 
     def review(self, cls: type, method: str, warnings: list[str], notes: list[str]) -> None:
         if (signature := self._signature_in(cls, method)) is None:
@@ -241,15 +312,14 @@ class _Route(Handler):
         try:
             result = signature.call(method, lambda: Request(params))
         except InvalidRequest as error:
-            result = _error_response(-errno.EINVAL, str(error))
+            result = _status_response(error.status, str(error))
+        except StreamError as error:
+            result = _status_response(400, str(error))
         except Exception as error:
             if (refusal := deliberate_error(error)) is None:
                 raise
             result = _error_response(*refusal)
-        wire = _to_response(result).to_wire()
-        if signature.returns_objects and "json" in wire:
-            wire["json"] = plain(wire["json"])
-        return wire
+        return _to_response(result).to_wire(signature.returns_objects)
 
 
 def describe_routes(cls: type, handlers: Handlers) -> dict[str, Any]:

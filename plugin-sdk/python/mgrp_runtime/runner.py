@@ -29,6 +29,8 @@ if TYPE_CHECKING:
     import socket
     from typing import Any, Callable, Dict, NoReturn, Optional, Set
 
+    from .route_requests import RouteRequests
+
 # ceph-mgr runs a `remote` call on its caller's thread, so a slow one must not delay another.
 _REMOTE_THREADS = 1024
 _SERVE_GRACE = 1.0
@@ -60,6 +62,8 @@ class Runner:
         self._remotes = Workers("mgr.remote", _REMOTE_THREADS)
         self._completions = Workers("mgr.complete")
         self._open: "Set[int]" = set()
+        self._routes: "Optional[RouteRequests]" = None
+        self._streaming_routes: "Set[str]" = set()
         self._requests: "Dict[str, Callable[[int, Any], None]]" = {
             "ping": self._on_ping,
             "profile": self._profiles.start,
@@ -86,12 +90,14 @@ class Runner:
 
         self.connection.post("hello", {
             "token": token, "protocol": {"min": PROTOCOL, "max": PROTOCOL}, "sdk": "python/" + VERSION,
-            "language": "python", "module": module, "pid": os.getpid(), "message_files": True}, greeted)
+            "language": "python", "module": module, "pid": os.getpid(), "message_files": True, "frames": True}, greeted)
 
     def close(self) -> None:
         """Let its threads go, where the process does not end with it."""
         self._stopping = True
         self._open.clear()
+        if self._routes is not None:
+            self._routes.close()
         for part in (self._commands, self._notifies, self._remotes, self._completions, self._schedules, self._log):
             part.close()
         if self._host is not None:
@@ -143,12 +149,9 @@ class Runner:
                     self._flush_metrics()
                 if not isinstance(result, bytes):
                     result = encode(result)
-            except ProtocolFailure as e:
-                if self._take(number):
-                    self.connection.fail(number, str(e), e.code, e.data)
             except BaseException as e:
                 if self._take(number):
-                    self.connection.fail(number, describe(e), data={"errno": -errno.EINVAL, "traceback": trimmed_traceback(e)})
+                    self._fail(number, e)
             else:
                 if self._take(number):
                     self.connection.answer(number, result)
@@ -157,6 +160,12 @@ class Runner:
         if not workers.submit(run):
             self._take(number)
             self.connection.fail(number, "%d calls are already queued in this runner" % workers.bound, data={"errno": -errno.EAGAIN})
+
+    def _fail(self, number: int, error: BaseException) -> None:
+        if isinstance(error, ProtocolFailure):
+            self.connection.fail(number, str(error), error.code, error.data)
+        else:
+            self.connection.fail(number, describe(error), data={"errno": -errno.EINVAL, "traceback": trimmed_traceback(error)})
 
     def _flush_metrics(self) -> None:
         if self._host is not None:
@@ -176,6 +185,8 @@ class Runner:
 
     def _on_cancel(self, params: "Any") -> None:
         self._profiles.cancel(params.get("id"))
+        if self._routes is not None:
+            self._routes.cancel(params.get("id"))
         if not self._schedules.cancel(params.get("id")):
             self._open.discard(params.get("id"))
 
@@ -273,6 +284,7 @@ class Runner:
         self._follow_log_level()
         self._handlers = declared.handlers
         wire = declared.wire(can_run, reason, self._host.metrics.complete())
+        self._streaming_routes = {"%(method)s %(path)s" % route for route in wire["routes"] if "max_body_bytes" in route}
         scope.current().lost_commands = None
         if messages := lost.find(cls, self._module, wire["commands"]):
             wire["lost_commands"] = messages
@@ -346,20 +358,11 @@ class Runner:
         self._work(self._schedules.workers("%s %s" % (kind, name)), number, job)
 
     def _on_route(self, number: int, params: "Any") -> None:
-        key = "%s %s" % (params["method"], params["route"])
-        latest_start = time.monotonic() + params.get("start_within_ms", float("inf")) / 1000
-
-        def job() -> "Any":
-            if time.monotonic() > latest_start:  # Its client may have left or timed out, which only the host knows.
-                return {"status": 503, "body": "", "not_started": True}
-            response = self._handle("route", key, params)
-            try:
-                return encode(response)
-            except TypeError:  # It may have a dataclass or an enum that no annotation has announced.
-                from .shapes import plain
-                return encode(plain(response))
-
-        self._work(self._commands, number, job, params.get("within"))
+        if self._routes is None:
+            from .route_requests import RouteRequests
+            self._routes = RouteRequests(self.connection, self._commands, lambda key, sent: self._handle("route", key, sent),
+                                         self._fail, self._flush_metrics)
+        self._routes.start(number, params, self._streaming_routes)
 
     def _on_describe_routes(self, number: int, params: "Any") -> None:
         from .routes import describe_routes
@@ -412,6 +415,8 @@ class Runner:
     def _shutdown(self, number: int, params: "Any") -> None:
         end = time.monotonic() + (params.get("deadline_ms") or 5000) / 1000.0
         self._schedules.cancel_all()
+        # A generator that returns because of the module's `shutdown` would otherwise end its stream as if that were complete.
+        self.connection.close_streams("the module is shutting down")
         try:
             handover.shut_down(self._module, params.get("reason") or "exit")
         except BaseException:

@@ -23,13 +23,15 @@ _MAPPINGS = (dict, abc.Mapping)
 
 
 class InvalidRequest(ValueError):
-    """The client's mistake. Unless the handler catches it, the client gets status 400."""
+    """The client's mistake. Unless the handler catches it, the client gets `status`."""
+
+    status = 400
 
 
 class Field:
     """Describes and limits a value in a route's request: `gib: Annotated[int, Field(minimum=1)]`.
 
-    The lengths apply to a string or a list, and `pattern` must match a whole string. A value that breaks a limit gives status 400.
+    The lengths apply to a string, bytes or a list, and `pattern` must match a whole string. A value that breaks a limit gives status 400.
     """
 
     def __init__(self, desc: str = "", *, minimum: float | None = None, maximum: float | None = None,
@@ -43,7 +45,7 @@ class Field:
         self._matches = None if pattern is None else re.compile(pattern, re.ASCII).fullmatch
 
     def _check(self, value: Any, path: str) -> None:
-        if isinstance(value, (str, list)):
+        if isinstance(value, (str, bytes, list)):
             _check_range(len(value), self.min_length, self.max_length, "the length of " + path)
         elif isinstance(value, (int, float)):
             _check_range(value, self.minimum, self.maximum, path)
@@ -111,6 +113,8 @@ class Opaque(Shape):
         self._kind = kind
 
     def schema(self, named: Named, is_input: bool) -> Schema:
+        if self.hint is bytes and is_input:
+            return {"type": "string", "format": "binary"}
         return {"type": self._kind} if self._kind else {}
 
 
@@ -243,10 +247,12 @@ class Limited(Shape):
     def find_useless_limit(self) -> str | None:
         """The name of a limit that does not apply to the type."""
         inner = self._shape.inner()
-        if not isinstance(inner, (Scalar, Collection)):
+        kind = inner.kind if isinstance(inner, (Scalar, Collection)) else bytes if is_bytes(inner) else None
+        if kind is None:
             return None
-        kinds = {"minimum": (int, float), "maximum": (int, float), "min_length": (str, list), "max_length": (str, list), "pattern": (str,)}
-        return next((name for name, fitting in kinds.items() if getattr(self._field, name) is not None and inner.kind not in fitting), None)
+        sized = (str, bytes, list)
+        kinds = {"minimum": (int, float), "maximum": (int, float), "min_length": sized, "max_length": sized, "pattern": (str,)}
+        return next((name for name, fitting in kinds.items() if getattr(self._field, name) is not None and kind not in fitting), None)
 
     def read(self, value: Any, path: str) -> Any:
         result = self._shape.read(value, path)
@@ -319,6 +325,10 @@ def leaves(shape: Shape) -> list[Shape]:
     """The choices of a union, or else the shape itself, without limits and without None."""
     inner = shape.inner()
     return [leaf for part in inner.parts() for leaf in leaves(part)] if isinstance(inner, Either) else [inner]
+
+
+def is_bytes(shape: Shape) -> bool:
+    return isinstance(inner := shape.inner(), Opaque) and inner.hint is bytes
 
 
 def _read_members(shapes: list[Shape], value: Any, path: tuple[Any, ...]) -> abc.Iterator[tuple[Any, ...]]:

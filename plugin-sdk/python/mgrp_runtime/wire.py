@@ -1,4 +1,4 @@
-"""One connection to the host: JSON-RPC 2.0 in both directions, one message a line."""
+"""One connection to the host: JSON-RPC 2.0 in both directions, one message a line or a frame."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import sys
 import threading
 from _thread import allocate_lock
 
-from . import attribution, idle_memory, message_files
+from . import attribution, frames, idle_memory, message_files
 from .errors import CALL_FAILED, PARSE_ERROR, HostError
 from .kept_sockets import KeptSockets
 from .tables import json_default
@@ -22,8 +22,14 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Callable, Dict, Iterator, List, Optional
 
+    from .streams import Streams
+
 MESSAGE_BYTES = 16 * 1024 * 1024
 _DESCRIPTOR_BYTES = 4
+_ATTACHED_BYTES = socket.CMSG_LEN(_DESCRIPTOR_BYTES)
+_CLOSE_ON_EXEC, _WAIT_FOR_ALL = int(socket.MSG_CMSG_CLOEXEC), int(socket.MSG_WAITALL)  # Combining enum members is slow.
+_READ_BYTES = 65536
+_FRAMED_BODY_BYTES = 1024 * 1024
 # A debugger also pauses the thread that reads the responses.
 CALL_TIMEOUT = 30 * 86400.0 if "MGRP_DEBUG" in os.environ else 120.0
 
@@ -34,7 +40,8 @@ _HEAD_BYTES = 128  # More than a message needs around its parameters or result.
 
 # For the action log. Each kind of request has its own threads; the module's own threads count as `serve`.
 _TRIGGERED_CALLS = ("send_command", "remote", "set_module_option", "start_job", "begin_transaction")
-_TRIGGERS = {"mgr.command": "command", "mgr.notify": "notify", "mgr.remote": "remote", "mgr.shutdown": "shutdown"}
+_TRIGGERS = {"mgr.command": "command", "mgr.notify": "notify", "mgr.remote": "remote", "mgr.shutdown": "shutdown",
+             "mgr.stream": "route"}
 _handling = threading.local()
 
 # The compact form costs less to write and to read; NaN is not JSON and would make the host hang up.
@@ -87,6 +94,25 @@ class Connection:
         self.message_bytes = MESSAGE_BYTES
         self.message_dir: "Optional[str]" = None
         self.sockets = KeptSockets(self.request)
+        self._streams: "Optional[Streams]" = None
+        self._streams_lock = allocate_lock()
+        self._streams_closed: "Optional[str]" = None
+
+    @property
+    def streams(self) -> "Streams":
+        """Created on first use, because most modules have none."""
+        if self._streams is None:
+            from .streams import Streams
+            with self._streams_lock:
+                self._streams = self._streams or Streams(self.send_frame, self._streams_closed)
+        return self._streams
+
+    def close_streams(self, reason: str) -> None:
+        """Aborts the open streams, and every later response that is a stream."""
+        with self._streams_lock:
+            self._streams_closed = reason
+        if self._streams is not None:
+            self._streams.close(reason)
 
     # -- towards the host
 
@@ -118,6 +144,38 @@ class Connection:
             self.fail(number, str(e), data={"errno": -e.errno})
         else:
             self._send(line)
+
+    def answer_with_body(self, number: int, result: "Dict[str, Any]", body: bytes) -> None:
+        """Respond to `route` with a whole body."""
+        head = b'{"jsonrpc":"2.0","id":%d,"result":%s}' % (number, encode(result))
+        fits = frames.HEADER.size + len(head) + len(body) <= self.message_bytes
+        if fits and len(body) <= _FRAMED_BODY_BYTES:
+            self.send_frame(frames.MESSAGE, 0, head, body)
+            return
+        idle_memory.note_value(len(body))
+        try:
+            if self.message_dir is None:
+                raise HostError("the response would send %d bytes; the limit for one message is %d"
+                                % (len(head) + len(body), self.message_bytes), errno.E2BIG)
+            path = message_files.write(self.message_dir, body, "body")
+        except HostError as e:
+            if not fits:
+                self.fail(number, str(e), data={"errno": -e.errno})
+                return
+        else:
+            head, body = encode({"jsonrpc": "2.0", "id": number, "result": dict(result, body_file=path)}), b""
+        self.send_frame(frames.MESSAGE, 0, head, body)
+
+    def send_frame(self, kind: int, stream: int, head: bytes, data: "Any") -> None:
+        """One write, which does not copy `data`."""
+        start = frames.HEADER.pack(frames.MARK, kind, stream, len(head), len(data)) + head
+        try:
+            with self._send_lock:
+                sent = self._sock.sendmsg((start, data))
+                if sent < len(start) + len(data):  # A signal has interrupted it.
+                    self._sock.sendall((start + data)[sent:])
+        except OSError as e:
+            raise HostError("the connection to the host is closed: %s" % e, errno.EPIPE) from None
 
     def fail(self, number: "Optional[int]", message: str, code: int = CALL_FAILED,
              data: "Optional[Dict[str, Any]]" = None) -> None:
@@ -165,36 +223,14 @@ class Connection:
     def run(self) -> None:
         """Read and dispatch until the host closes the connection."""
         self._reader = threading.get_ident()
-        parts: "List[bytes]" = []
-        waiting = 0
+        data, start = b"", 0
         try:
             while True:
-                try:
-                    data = self._receive()
-                except OSError:
-                    return
-                if not data:
-                    return
-                start = 0
-                while True:
-                    end = data.find(b"\n", start)
-                    if end < 0:
-                        break
-                    line = data[start:end]
-                    start = end + 1
-                    if parts:
-                        parts.append(line)
-                        line = b"".join(parts)
-                        parts.clear()
-                        waiting = 0
-                    if line:
-                        self._dispatch(line)
-                if start < len(data):
-                    rest = data[start:] if start else data
-                    parts.append(rest)
-                    waiting += len(rest)
-                    if waiting > self.message_bytes + 65536:
-                        raise HostError("the host sent a line longer than %d bytes" % self.message_bytes, errno.E2BIG)
+                if start == len(data):
+                    data, start = self._receive(_READ_BYTES), 0
+                data, start = self._read_frame(data, start) if data[start] == frames.MARK else self._read_line(data, start)
+        except EOFError:
+            return
         finally:
             self._reader = 0
             self.close()
@@ -207,22 +243,72 @@ class Connection:
             self._sock.close()
         except OSError:
             pass
+        self.close_streams("the connection to the host is closed")
         gone = {"code": CALL_FAILED, "message": "the connection to the host is closed", "data": {"errno": -errno.EPIPE}}
         for number in list(self._calls):
             call = self._calls.pop(number, None)
             if call is not None:
                 self._complete(call, None, gone)
 
-    def _receive(self) -> bytes:
-        # Linux wakes a thread that waits in recvmsg whenever the host reads from this socket. It does not wake one that waits in poll.
-        self._readable.poll()
-        data, attached, _, _ = self._sock.recvmsg(65536, socket.CMSG_LEN(_DESCRIPTOR_BYTES), socket.MSG_CMSG_CLOEXEC)
+    def _read_line(self, data: bytes, start: int) -> "tuple[bytes, int]":
+        """Handles the line that begins at `start`. Returns the data that was received last, and the position after the line in it."""
+        parts: "List[bytes]" = []
+        waiting = 0
+        while (end := data.find(b"\n", start)) < 0:
+            parts.append(data[start:])
+            waiting += len(parts[-1])
+            if waiting > self.message_bytes + _READ_BYTES:
+                raise HostError("the host sent a line longer than %d bytes" % self.message_bytes, errno.E2BIG)
+            data, start = self._receive(_READ_BYTES), 0
+        line = b"".join([*parts, data[start:end]]) if parts else data[start:end]
+        parts.clear()
+        if line:
+            self._dispatch(line)
+        return data, end + 1
+
+    def _read_frame(self, data: bytes, start: int) -> "tuple[bytes, int]":
+        """As `_read_line`."""
+        while len(data) - start < frames.HEADER.size:
+            data, start = data[start:] + self._receive(_READ_BYTES), 0
+        _, kind, stream, head_bytes, data_bytes = frames.HEADER.unpack_from(data, start)
+        if head_bytes + data_bytes > self.message_bytes:
+            raise HostError("the host sent a frame longer than %d bytes" % self.message_bytes, errno.E2BIG)
+        head, start = self._take(data, start + frames.HEADER.size, head_bytes)
+        body, start = self._take(data, start, data_bytes)
+        if kind == frames.MESSAGE:
+            self._dispatch(head, {"stream": self.streams.accept(stream)} if stream else {"body": body})
+        elif self._streams is not None:
+            self._streams.receive(kind, stream, head, body)
+        return data, start
+
+    def _take(self, data: bytes, start: int, count: int) -> "tuple[bytes, int]":
+        """Returns `count` bytes from `start`, and the position after them. It receives what `data` lacks, and nothing more."""
+        missing = start + count - len(data)
+        if missing <= 0:
+            return data[start:start + count], start + count
+        parts = [memoryview(data)[start:]]
+        while missing > 0:
+            parts.append(memoryview(self._receive(missing, _WAIT_FOR_ALL)))
+            missing -= len(parts[-1])
+        return b"".join(parts), len(data)
+
+    def _receive(self, count: int, flags: int = 0) -> bytes:
+        """Raises EOFError when the connection is closed."""
+        try:
+            # Linux wakes a thread that waits in recvmsg whenever the host reads from this socket. It does not wake one that waits in poll.
+            self._readable.poll()
+            data, attached, _, _ = self._sock.recvmsg(count, _ATTACHED_BYTES, flags | _CLOSE_ON_EXEC)
+        except OSError:
+            raise EOFError from None
+        if not data:
+            raise EOFError
         for _, kind, content in attached:
             if kind == socket.SCM_RIGHTS and len(content) == _DESCRIPTOR_BYTES:
                 self.sockets.receive(int.from_bytes(content, sys.byteorder))
         return data
 
-    def _dispatch(self, line: bytes) -> None:
+    def _dispatch(self, line: bytes, body: "Optional[Dict[str, Any]]" = None) -> None:
+        """`body` has the members that a frame adds to the parameters."""
         idle_memory.note_value(len(line))
         try:
             message = decode(line.decode())
@@ -241,6 +327,8 @@ class Connection:
                 self._send(encode({"jsonrpc": "2.0", "id": message["id"], "error": message["error"]}))
                 return
         if method is not None:
+            if body is not None and isinstance(message.get("params"), dict):
+                message["params"].update(body)
             self._on_message(method, message.get("params"), message.get("id"))
             return
         call = self._calls.pop(message.get("id"), None)  # type: ignore[arg-type]

@@ -5,6 +5,7 @@ import os
 import shutil
 import signal
 import socket
+import struct
 import subprocess
 import sys
 import tempfile
@@ -18,6 +19,8 @@ from fake_cluster import FakeCluster  # noqa: E402
 from mgrp_runtime.errors import HostError  # noqa: E402
 
 LIMIT = 60.0
+HEADER = struct.Struct("<BBIII")
+MESSAGE, PART, END, ABORT, CREDIT, CANCEL = range(1, 7)
 
 
 class RunnerProcess:
@@ -29,6 +32,7 @@ class RunnerProcess:
         self.name = name or os.path.basename(self.path)
         self.cluster = cluster or FakeCluster()
         self.messages = []
+        self.frames = []
         self.folder = tempfile.mkdtemp(prefix="mgrp-py-")
         self._condition = threading.Condition()
         self._answers = {}
@@ -102,6 +106,40 @@ class RunnerProcess:
         self._send({"jsonrpc": "2.0", "id": number, "method": method, "params": params or {}})
         return number
 
+    def route(self, signature, **params):
+        return self.wait_route(self.begin_route(signature, **params))
+
+    def begin_route(self, signature, body=b"", stream=0, **params):
+        """`signature` is the method and the declared path."""
+        method, path = signature.split()
+        with self._condition:
+            self._next += 1
+            number = self._next
+        params = {"method": method, "route": path, "path": path, **params}
+        self.send_frame(MESSAGE, stream, {"jsonrpc": "2.0", "id": number, "method": "route", "params": params}, body)
+        return number
+
+    def wait_route(self, number):
+        """The result. That of a frame also has its `body`, and the number of its `stream`."""
+        answer = self.wait_answer(number)
+        if "error" in answer:
+            raise CallFailed(answer["error"])
+        return answer["result"]
+
+    def send_frame(self, kind, stream, head=None, data=b""):
+        text = b"" if head is None else json.dumps(head).encode()
+        self.send_raw(HEADER.pack(0xFF, kind, stream, len(text), len(data)) + text + data)
+
+    def next_frame(self, stream, kinds):
+        """Removes the first frame of one of these kinds, and returns its kind, head and data."""
+        with self._condition:
+            def found():
+                return next((frame for frame in self.frames if frame[0] == stream and frame[1] in kinds), None)
+            if not self._condition.wait_for(found, LIMIT):
+                raise AssertionError("no frame of the kinds %r for stream %d; stderr: %s" % (kinds, stream, self.stderr()))
+            self.frames.remove(frame := found())
+            return frame[1:]
+
     def wait_answer(self, number, limit=LIMIT):
         with self._condition:
             if not self._condition.wait_for(lambda: number in self._answers, limit):
@@ -154,8 +192,10 @@ class RunnerProcess:
         self.send_raw(json.dumps(message).encode() + b"\n")
 
     def _read(self):
-        for line in self._lines:
-            message = json.loads(line)
+        while first := self._lines.peek(1)[:1]:
+            message = self._read_frame() if first == b"\xff" else json.loads(self._lines.readline())
+            if message is None:
+                continue
             if "method" not in message:
                 with self._condition:
                     self._answers[message["id"]] = message
@@ -166,6 +206,17 @@ class RunnerProcess:
                 with self._condition:
                     self.messages.append(message)
                     self._condition.notify_all()
+
+    def _read_frame(self):
+        _, kind, stream, head_bytes, data_bytes = HEADER.unpack(self._lines.read(HEADER.size))
+        head, data = json.loads(self._lines.read(head_bytes) or b"{}"), self._lines.read(data_bytes)
+        if kind == MESSAGE:
+            head["result"].update(body=data, stream=stream)
+            return head
+        with self._condition:
+            self.frames.append((stream, kind, head, data))
+            self._condition.notify_all()
+        return None
 
     def _answer(self, message):
         try:

@@ -1,6 +1,5 @@
 """Loads a plugin into the test's process, for tests that call the SDK's methods directly."""
 
-import base64
 import os
 import sys
 import threading
@@ -53,8 +52,10 @@ class LoadedModule:
 
     def route(self, method, route, body=b"", **members):
         """`route` is the declared path. Raises what the handler raises."""
-        params = {"method": method, "path": route, "body_base64": base64.b64encode(body).decode(), **members}
-        return Response.from_wire(_through_json(self._handlers.call(self.module, "route", "%s %s" % (method, route), params)))
+        params = {"method": method, "path": route, "body": body, **members}
+        result = self._handlers.call(self.module, "route", "%s %s" % (method, route), params)
+        content = result["body"] if "body" in result else encode(result["json"])
+        return Response(content, status=result["status"], headers=result["headers"])
 
     def run_schedule(self, name, **members):
         self._handlers.call(self.module, "schedule", name, {"due": 0, "cancelled": threading.Event(), **members})

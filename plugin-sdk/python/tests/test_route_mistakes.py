@@ -40,8 +40,8 @@ class Move:
     pool: str
 
 
-def call(method, path="/", **members):
-    return RouteSignature(method, path, None).call(method, lambda: Request({"method": "POST", "path": path, **members}))
+def call(method, path="/", body="", **members):
+    return RouteSignature(method, path, None).call(method, lambda: Request({"method": "POST", "path": path, "body": body.encode(), **members}))
 
 
 class RouteMistakeTests(unittest.TestCase):
@@ -49,7 +49,7 @@ class RouteMistakeTests(unittest.TestCase):
         with RunnerProcess(Plugins(self).write("sample", MODULE)) as runner:
             runner.initialize()
             runner.call("start")
-            self.assertEqual(runner.call("route", {"method": "GET", "route": "/", "path": "/"})["json"], {"share": {"tier": "hot"}})
+            self.assertEqual(runner.route("GET /")["body"], b'{"share":{"tier":"hot"}}')
 
     def test_a_mistake_is_named(self):
         def misspelled(idd: int):

@@ -242,8 +242,9 @@ class RoutePropertyTests(unittest.TestCase):
         return vars(module)
 
     def check(self, route, call, module, handlers, context):
+        sent = dict(call.wire, body=call.wire.get("body", "").encode())
         try:
-            status = handlers.call(module, "route", "POST " + route.path, call.wire)["status"]
+            status = handlers.call(module, "route", "POST " + route.path, sent)["status"]
         except TypeError:
             status = 500
         if not call.is_valid:

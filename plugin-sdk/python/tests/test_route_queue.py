@@ -27,8 +27,7 @@ class RouteQueueTests(unittest.TestCase):
         with RunnerProcess(Plugins(self).write("sample", MODULE)) as runner:
             runner.initialize()
             runner.call("start")
-            request = {"method": "POST", "route": "/count", "path": "/count"}
 
-            self.assertTrue(runner.call("route", dict(request, start_within_ms=0))["not_started"])
-            self.assertEqual(runner.call("route", dict(request, start_within_ms=60000))["json"], 1)
-            self.assertEqual(runner.call("route", request)["json"], 2)
+            self.assertTrue(runner.route("POST /count", start_within_ms=0)["not_started"])
+            self.assertEqual(runner.route("POST /count", start_within_ms=60000)["body"], b"1")
+            self.assertEqual(runner.route("POST /count")["body"], b"2")

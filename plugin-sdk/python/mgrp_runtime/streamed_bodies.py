@@ -1,0 +1,142 @@
+"""Writes the file, iterator or events that a route has returned to a stream."""
+
+from __future__ import annotations
+
+import io
+import os
+import select
+import stat
+import sys
+from typing import Any
+
+from .server_events import EventStream, ServerEvent
+from .streams import PART_BYTES, OutgoingStream
+
+_CANCEL_CHECK_MS = 250
+
+
+class StreamedBody:
+    """Owns what the handler has returned. `file` is the result's member of that name."""
+
+    file: dict[str, float] | None = None
+
+    def __init__(self, source: Any):
+        self._source = source
+
+    def write_to(self, stream: OutgoingStream, first_credit: dict[str, int]) -> None:
+        raise NotImplementedError
+
+    def close(self) -> None:
+        source, self._source = self._source, None
+        if hasattr(source, "close"):
+            source.close()
+
+
+class _Items(StreamedBody):
+    def write_to(self, stream: OutgoingStream, first_credit: dict[str, int]) -> None:
+        for item in self._source:
+            stream.write(self._encode(item))
+
+    def _encode(self, item: Any) -> Any:
+        if isinstance(item, str):
+            return item.encode("utf-8", "replace")
+        if not isinstance(item, (bytes, bytearray, memoryview)):
+            raise TypeError("the items of a streamed response must be bytes or str, not %s" % type(item).__name__)
+        return item
+
+
+class _Events(_Items):
+    def _encode(self, item: Any) -> bytes:
+        if not isinstance(item, (str, ServerEvent)):
+            raise TypeError("the items of an EventStream must be str or ServerEvent, not %s; to send JSON, yield ServerEvent(value)"
+                            % type(item).__name__)
+        return (ServerEvent(item) if isinstance(item, str) else item).to_wire()
+
+
+class _SizedFile(StreamedBody):
+    """The host selects the range."""
+
+    def __init__(self, source: Any, total: int, **more: float):
+        super().__init__(source)
+        self._start = source.tell()
+        self._size = max(0, total - self._start)
+        self.file = {"size": self._size, **more}
+
+    def write_to(self, stream: OutgoingStream, first_credit: dict[str, int]) -> None:
+        left = first_credit.get("length", self._size)
+        self._source.seek(self._start + first_credit.get("offset", 0))
+        buffer = memoryview(bytearray(min(left, PART_BYTES)))
+        while left > 0:
+            if not (count := self._source.readinto(buffer[:left])):
+                raise OSError("the file has become shorter while it was sent; %d bytes are missing" % left)
+            stream.write(buffer[:count])
+            left -= count
+
+
+class _Pipe(StreamedBody):
+    """Never waits in a read, because a cancel could not interrupt that."""
+
+    def __init__(self, source: Any, raw: io.FileIO):
+        super().__init__(source)
+        self._raw = raw
+
+    def write_to(self, stream: OutgoingStream, first_credit: dict[str, int]) -> None:
+        os.set_blocking(self._raw.fileno(), False)
+        # The buffer can hold data that `poll` does not report. Only the raw file distinguishes a pause from the end.
+        while hasattr(self._source, "read1") and (data := self._source.read1(PART_BYTES)):
+            stream.write(data)
+        readable = select.poll()
+        readable.register(self._raw, select.POLLIN)
+        while (data := self._raw.read(PART_BYTES)) != b"":
+            if data is None:
+                readable.poll(_CANCEL_CHECK_MS)
+            stream.write(data or b"")
+
+
+class _OtherFile(StreamedBody):
+    def write_to(self, stream: OutgoingStream, first_credit: dict[str, int]) -> None:
+        # `read1` returns what has arrived, but the base class only has one that fails.
+        has_read1 = hasattr(self._source, "read1") and getattr(type(self._source), "read1", None) is not io.BufferedIOBase.read1
+        read = self._source.read1 if has_read1 else self._source.read
+        while (data := read(PART_BYTES)) != b"":
+            if not isinstance(data, (bytes, bytearray)):
+                raise TypeError("the file of a response must be binary and blocking, but a read returned %s" % type(data).__name__)
+            stream.write(data)
+
+
+def open_body(source: Any) -> StreamedBody:
+    if isinstance(source, EventStream):
+        return _Events(source.events)
+    if not hasattr(source, "read"):
+        return _Items(source)
+    try:
+        return _open_file(source)
+    except BaseException:
+        source.close()
+        raise
+
+
+def _open_file(source: Any) -> StreamedBody:
+    file = _without_wrapper(source)
+    if isinstance(file, io.TextIOBase):
+        raise TypeError("a route has returned a text file; open it with the mode 'rb', or return a str")
+    if isinstance(file, io.IOBase) and not file.readable():
+        raise TypeError("a route has returned a file that is not open for reading")
+    if type(file) is io.BytesIO:
+        with file.getbuffer() as content:
+            return _SizedFile(source, len(content))
+    # `fileno` proves nothing: that of a GzipFile is the compressed file.
+    raw = file.raw if type(file) in (io.BufferedReader, io.BufferedRandom) else file
+    if type(raw) is not io.FileIO:
+        return _OtherFile(source)
+    file.flush()
+    status = os.fstat(raw.fileno())
+    if not stat.S_ISREG(status.st_mode):
+        return _Pipe(source, raw)
+    # The files in /proc have content, but the size 0.
+    return _SizedFile(source, status.st_size, modified_ms=status.st_mtime_ns / 1e6) if status.st_size else _OtherFile(source)
+
+
+def _without_wrapper(source: Any) -> Any:
+    tempfile = sys.modules.get("tempfile")
+    return source.file if tempfile and isinstance(source, tempfile._TemporaryFileWrapper) else source
