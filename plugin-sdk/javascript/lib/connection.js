@@ -3,6 +3,8 @@
 const { HostError, RpcError } = require('./errors.js');
 
 const NEWLINE = 0x0a;
+const FRAME_MARK = 0xff;
+const MESSAGE_FRAME = 1;
 const DEFAULT_MESSAGE_BYTES = 16 * 1024 * 1024;
 const MAX_CALLS_WAITING = 65_536;
 const HEAD_BYTES = 128; // More than a message needs around its parameters or result.
@@ -13,7 +15,7 @@ const CALL_TIMEOUT_MS = process.env.MGRP_DEBUG ? 2 ** 31 - 1 : 120_000;
 const CALLS_WITHOUT_TIMEOUT = new Set(['remote', 'call_route', 'begin_transaction']);
 
 /**
- * JSON-RPC 2.0 over a stream, one message a line. Calls go out with `call` and `notify`; what comes in goes to
+ * JSON-RPC 2.0 over a stream, one message a line or a frame. Calls go out with `call` and `notify`; what comes in goes to
  * `handler.request(method, params, id)`, whose promise is the answer, and `handler.notification(method, params)`.
  */
 class Connection {
@@ -24,7 +26,12 @@ class Connection {
   #nextId = 1;
   #waiting = new Map();
   #closed = null;
-  #held = null; // The lines that arrive while the file of an earlier message is being read.
+  #held = null; // The lines and frames that arrive while the file of an earlier message is being read.
+  // These are created on first use, because most modules have no routes.
+  #frameReader;
+  #frameWriter;
+  #streams;
+  #streamsClosed;
 
   /** The longest line that either side sends. `initialize` sets it. */
   messageBytes = DEFAULT_MESSAGE_BYTES;
@@ -43,6 +50,25 @@ class Connection {
   /** Bytes that the host has not taken yet. */
   get backlog() {
     return this.#stream.writableLength;
+  }
+
+  /** @returns {import('./frames.js').FrameWriter} */
+  get frames() {
+    return this.#frameWriter ??= new (require('./frames.js').FrameWriter)((bytes, done) => {
+      this.#corkForThisTick();
+      this.#write(bytes, done);
+    });
+  }
+
+  /** @returns {import('./streams.js').Streams} */
+  get streams() {
+    return this.#streams ??= new (require('./streams.js').Streams)(this.frames, this.#streamsClosed);
+  }
+
+  /** Aborts the open streams, and every later response that is a stream. */
+  closeStreams(reason) {
+    this.#streamsClosed = reason;
+    this.#streams?.close(reason);
   }
 
   async call(method, params, options) {
@@ -126,29 +152,50 @@ class Connection {
   }
 
   #read(chunk) {
-    let start = 0;
-    for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, start)) {
-      this.#chunks.push(chunk.subarray(start, end));
-      const line = this.#chunks.length === 1 ? this.#chunks[0] : Buffer.concat(this.#chunks);
-      this.#chunks = [];
-      this.#chunkBytes = 0;
-      this.#receive(line.toString('utf8'));
-      start = end + 1;
-    }
-    if (start < chunk.length) {
-      this.#chunks.push(chunk.subarray(start));
-      this.#chunkBytes += chunk.length - start;
-      if (this.#chunkBytes > this.messageBytes) {
-        this.#stream.destroy(new Error('the host sent a line that is too long'));
+    for (let start = 0; start < chunk.length;) {
+      if (this.#frameReader?.isInFrame || (this.#chunks.length === 0 && chunk[start] === FRAME_MARK)) {
+        this.#frameReader ??= new (require('./frames.js').FrameReader)((frame) => this.#receive(frame));
+        start = this.#frameReader.read(chunk, start, this.messageBytes);
+      } else {
+        start = this.#readLine(chunk, start);
+      }
+      if (start === -1) {
+        this.#stream.destroy(new Error('the host sent a line or a frame that is too long'));
+        return;
       }
     }
   }
 
-  #receive(line) {
-    if (this.#held !== null) {
-      this.#held.push(line);
-      return;
+  /** Returns the position after the line or the chunk, or -1 if the line is too long. */
+  #readLine(chunk, start) {
+    const end = chunk.indexOf(NEWLINE, start);
+    if (end === -1) {
+      this.#chunks.push(chunk.subarray(start));
+      this.#chunkBytes += chunk.length - start;
+      return this.#chunkBytes > this.messageBytes ? -1 : chunk.length;
     }
+    this.#chunks.push(chunk.subarray(start, end));
+    const line = this.#chunks.length === 1 ? this.#chunks[0] : Buffer.concat(this.#chunks);
+    this.#chunks = [];
+    this.#chunkBytes = 0;
+    this.#receive(line.toString('utf8'));
+    return end + 1;
+  }
+
+  /** `item` is a line or a frame. */
+  #receive(item) {
+    if (this.#held !== null) {
+      this.#held.push(item);
+    } else if (typeof item === 'string') {
+      this.#receiveMessage(item);
+    } else if (item.kind === MESSAGE_FRAME) {
+      this.#receiveMessage(item.head, item);
+    } else {
+      this.#streams?.receive(item);
+    }
+  }
+
+  #receiveMessage(line, frame) {
     let message;
     try {
       message = JSON.parse(line);
@@ -161,6 +208,10 @@ class Connection {
     } else if (message.params_file !== undefined || message.result_file !== undefined) {
       this.#receiveFile(message);
     } else {
+      if (frame !== undefined && message.params) {
+        message.params.body = Buffer.concat(frame.data, frame.dataBytes);
+        message.params.stream = frame.stream === 0 ? undefined : this.streams.accept(frame.stream);
+      }
       this.#dispatch(message);
     }
   }
@@ -177,7 +228,7 @@ class Connection {
     } else {
       this.#write(this.#encode({ jsonrpc: '2.0', id: message.id, error: message.error }));
     }
-    held.forEach((line) => this.#receive(line));
+    held.forEach((item) => this.#receive(item));
   }
 
   #dispatch(message) {
@@ -200,11 +251,7 @@ class Connection {
     }
     if (result !== undefined) {
       try {
-        const line = this.#encode({ jsonrpc: '2.0', id, result });
-        if (method === 'route') {
-          this.#corkForThisTick();
-        }
-        this.#write(line);
+        this.#write(this.#encode({ jsonrpc: '2.0', id, result }));
       } catch (error) {
         this.#answer(id, this.#handler.unsendable?.(method, error) ?? error);
       }
@@ -231,9 +278,9 @@ class Connection {
     }
   }
 
-  #write(line) {
+  #write(data, done) {
     if (!this.#closed) {
-      this.#stream.write(line);
+      this.#stream.write(data, done);
     }
   }
 
@@ -258,6 +305,7 @@ class Connection {
       reject(this.#closed);
     }
     this.#waiting.clear();
+    this.closeStreams(this.#closed.message);
     this.#handler.closed?.();
   }
 }

@@ -30,6 +30,15 @@ class HostError extends Error {
   }
 }
 
+/** A streamed body was aborted or cancelled, which is not a failure of the module. It is also the reason of the request's signal. */
+class StreamError extends Error {
+  constructor(message) {
+    super(message);
+    this.name = 'AbortError';
+    this.code = 'ABORT_ERR';
+  }
+}
+
 /** A JSON-RPC error answer: `code` as the protocol has it, `data` for the reader. */
 class RpcError extends Error {
   constructor(code, message, data) {
@@ -80,4 +89,4 @@ function moduleFault(error, data = {}) {
   return new RpcError(-32000, summary(error), { errno: error?.errno < 0 ? error.errno : -22, traceback: traceback(error), ...data });
 }
 
-module.exports = { CommandError, HostError, RpcError, errnoOf, sentence, summary, traceback, moduleFault };
+module.exports = { CommandError, HostError, RpcError, StreamError, errnoOf, sentence, summary, traceback, moduleFault };

@@ -1,18 +1,21 @@
 'use strict';
 
-/** @type {(() => void) | undefined} */
+/** @typedef {(options?: {type: 'minor'}) => void} Collector */
+
+/** @type {Collector | undefined} */
 let collect;
 
 /**
  * Frees the objects that are no longer used. V8 would do so only near its heap limit, when the process may already be over its own.
  * On Jint, a built-in file replaces this one.
+ * @param {[options?: {type: 'minor'}]} options A minor collection is fast, and frees only young objects.
  */
-function collectGarbage() {
+function collectGarbage(...options) {
   collect ??= findCollector();
-  collect();
+  collect(...options);
 }
 
-/** @returns {() => void} */
+/** @returns {Collector} */
 function findCollector() {
   if (globalThis.gc !== undefined) {
     return globalThis.gc;

@@ -53,6 +53,7 @@ async function main() {
       module,
       pid: process.pid,
       message_files: true,
+      frames: true,
     }, { timeout: HELLO_TIMEOUT_MS });
   } catch (error) {
     die(`the host refused this runner: ${error.message}`);

@@ -11,17 +11,17 @@ let lastNumber = 0;
  * Writes a value that is too large for a message's line. The host deletes the file. The write is synchronous, so that messages keep
  * their order.
  * @param {string} folder
- * @param {string} json
+ * @param {string | Uint8Array} content
  * @returns {string} its path
  */
-function writeMessageFile(folder, json) {
-  const path = `${folder}/${++lastNumber}.json`;
+function writeMessageFile(folder, content, extension = 'json') {
+  const path = `${folder}/${++lastNumber}.${extension}`;
   try {
-    writeFileSync(path, json, { flag: 'wx' });
+    writeFileSync(path, content, { flag: 'wx' });
     return path;
   } catch (error) {
     rmSync(path, { force: true });
-    throw new HostError('EIO', `a message of ${Buffer.byteLength(json)} bytes needs a file, which cannot be written: ${error}`);
+    throw new HostError('EIO', `a message of ${Buffer.byteLength(content)} bytes needs a file, which cannot be written: ${error}`);
   }
 }
 

@@ -168,14 +168,26 @@ function contentOf(schema) {
   return { [schema.contentMediaType ?? (schema.type === 'string' ? text : 'application/json')]: schema };
 }
 
-/** A route's entry in the result of `describe_routes`. @param {string} method @param {RouteSchema} schema */
-function describeRoute(method, { params, query, body, responses }) {
+/** @param {import('./routes.js').RouteDeclaration} declaration @param {Schema} [schema] */
+function describeBody({ method, max_body_bytes: maxBodyBytes }, schema) {
+  if (maxBodyBytes !== undefined) {
+    return { body: { required: true, media: 'application/octet-stream', schema: { type: 'string', format: 'binary' } } };
+  }
+  const hasBody = schema !== undefined || !['GET', 'DELETE'].includes(method);
+  return hasBody ? { body: { required: schema !== undefined, schema: schema ?? {} } } : {};
+}
+
+/**
+ * A route's entry in the result of `describe_routes`.
+ * @param {import('./routes.js').RouteDeclaration} declaration @param {RouteSchema} schema
+ */
+function describeRoute(declaration, { params, query, body, responses }) {
   /** @param {string} place @param {Schema} [group] */
   const parameters = (place, group) => Object.entries(group?.properties ?? {})
     .map(([name, member]) => ({ name, in: place, required: group?.required?.includes(name) ?? false, schema: member }));
   return {
     parameters: [...parameters('path', params), ...parameters('query', query)],
-    ...((body !== undefined || !['GET', 'DELETE'].includes(method)) && { body: { required: body !== undefined, schema: body ?? {} } }),
+    ...describeBody(declaration, body),
     responses: responses === undefined
       ? { '2XX': { '*/*': {} }, default: { '*/*': {} } }
       : Object.fromEntries(Object.entries(responses).map(([status, one]) => [status, contentOf(one)])),

@@ -2,9 +2,10 @@
 
 const { Buffer } = require('node:buffer');
 const { answerOf, isCommandResult } = require('./commands.js');
-const { CommandError, errnoOf } = require('./errors.js');
+const { CommandError, StreamError, errnoOf } = require('./errors.js');
 const { Findings, findingsReply } = require('./findings.js');
 const { unknownProperties } = require('./properties.js');
+const { EventStream } = require('./server-events.js');
 const { Table, Tables, needsRendering, tableMembers } = require('./table.js');
 
 const SIGNATURE = /^(GET|POST|PUT|PATCH|DELETE) +(\/\S*)$/;
@@ -12,8 +13,8 @@ const STATUS_BY_ERRNO = {
   EINVAL: 400, EPERM: 403, EACCES: 403, ENOENT: 404, EEXIST: 409, EBUSY: 409, EOPNOTSUPP: 501, EAGAIN: 503, ETIMEDOUT: 504,
 };
 
-/** @typedef {{status: number, headers: Record<string, string>, json?: unknown, body?: string, body_base64?: string}} WireResponse */
-/** @typedef {{method: string, path: string, desc: string, perm: string}} RouteDeclaration */
+/** @typedef {{status: number, headers: Record<string, string>, json?: unknown, body?: string | Uint8Array, source?: {}}} WireResponse */
+/** @typedef {{method: string, path: string, desc: string, perm: string, max_body_bytes?: number}} RouteDeclaration */
 /** @typedef {{handler: Function, declaration: RouteDeclaration, schema: import('./route-schema.js').RouteSchema}} DeclaredRoute */
 
 /** A route's result with a status or headers of its own. */
@@ -75,7 +76,7 @@ function withSchema(handler, schema, key) {
 /** The result of the host's `describe_routes`. @param {Map<string, DeclaredRoute>} routes */
 function describeRoutes(routes) {
   const { describeRoute } = require('./route-schema.js');
-  return { routes: Object.fromEntries([...routes].map(([key, route]) => [key, describeRoute(route.declaration.method, route.schema)])) };
+  return { routes: Object.fromEntries([...routes].map(([key, route]) => [key, describeRoute(route.declaration, route.schema)])) };
 }
 
 /**
@@ -101,37 +102,74 @@ function declareRoutes(routes, handlerOf, commandPermissions) {
     if (!['r', 'rw', 'admin'].includes(perm)) {
       throw new TypeError(`route "${key}": perm is "${perm}"; it must be "r", "rw" or "admin"`);
     }
-    const unknown = unknownProperties(route, ['desc', 'perm', 'schema', 'handler']);
-    const declaration = { method, path, desc: route.desc ?? '', perm, ...unknown };
+    const unknown = unknownProperties(route, ['desc', 'perm', 'schema', 'maxBodyBytes', 'handler']);
+    const declaration = { method, path, desc: route.desc ?? '', perm, ...declareStream(route, key), ...unknown };
     declared.set(key, { handler: withSchema(handler, route.schema, key), declaration, schema: route.schema ?? {} });
   }
   return declared;
 }
 
-/** @param {Record<string, any>} sent The parameters of the host's request. @param {AbortSignal} signal */
-function requestOf(sent, signal) {
-  const body = typeof sent.body_base64 === 'string' ? Buffer.from(sent.body_base64, 'base64') : Buffer.from(sent.body ?? '', 'utf8');
+/** @param {{maxBodyBytes?: any, schema?: {body?: unknown}}} route @param {string} key */
+function declareStream({ maxBodyBytes, schema }, key) {
+  if (maxBodyBytes === undefined) {
+    return {};
+  }
+  if (!Number.isSafeInteger(maxBodyBytes) || maxBodyBytes < 1) {
+    throw new TypeError(`route "${key}": maxBodyBytes is ${String(maxBodyBytes)}; it must be a positive whole number`);
+  }
+  if (schema?.body !== undefined) {
+    throw new TypeError(`route "${key}" has maxBodyBytes, so its schema cannot have a body; read request.stream instead`);
+  }
+  return { max_body_bytes: maxBodyBytes };
+}
+
+/** @returns {never} */
+function refuseWholeBody() {
+  throw new TypeError('this route has maxBodyBytes, so it must read its body from request.stream');
+}
+
+/** @param {Record<string, any>} sent The parameters of the host's request. @param {boolean} isStreaming @param {AbortSignal} signal */
+function requestOf(sent, isStreaming, signal) {
+  const { body = Buffer.alloc(0), headers = {} } = sent;
+  const text = isStreaming ? refuseWholeBody : () => decodeBody(body, headers);
+  /** @type {object | undefined} */
+  let stream;
   const query = Object.entries(sent.query ?? {}).flatMap(([name, values]) => values.map((/** @type {string} */ value) => [name, value]));
-  return {
+  const request = {
     method: sent.method,
     path: sent.path,
     params: sent.params ?? {},
     query: new URLSearchParams(query),
-    headers: sent.headers ?? {},
+    headers,
     caller: sent.caller,
     keyKind: sent.key_kind ?? 'unknown',
     deadlineMs: sent.deadline_ms,
     signal,
     body,
-    text: () => decodeBody(body),
-    json: () => parseBody(decodeBody(body)),
+    text,
+    json: () => parseBody(text()),
+    get stream() {
+      return stream ??= require('./request-stream.js').createRequestStream(sent.stream, body);
+    },
   };
+  // It is not enumerable, so that the request can be copied.
+  return isStreaming ? Object.defineProperty(request, 'body', { get: refuseWholeBody, enumerable: false }) : request;
 }
 
-/** @param {Uint8Array} body */
-function decodeBody(body) {
+/** @type {InstanceType<typeof TextDecoder> | undefined} */
+let decoder;
+
+/** @param {Uint8Array} body @param {Record<string, string | undefined>} headers */
+function decodeBody(body, headers) {
+  const encoding = headers['content-encoding'] ?? '';
+  if (!['', 'identity'].includes(encoding.trim().toLowerCase())) {
+    throw new RouteError(415, `this route does not accept a body with the content-encoding '${encoding.slice(0, 60)}'`);
+  }
+  if (headers['content-range'] !== undefined) {
+    throw new RouteError(400, 'this route does not accept a body with a content-range');
+  }
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(body);
+    return (decoder ??= new TextDecoder('utf-8', { fatal: true })).decode(body);
   } catch {
     throw new RouteError(400, "the request's body is not UTF-8");
   }
@@ -146,19 +184,28 @@ function parseBody(text) {
   }
 }
 
+/** An object that defines its own JSON is sent as that, even if it is iterable. @param {any} body */
+function isStream(body) {
+  const tag = body[Symbol.toStringTag];
+  const isIterator = typeof body.next === 'function' && Symbol.iterator in body;
+  const isFileHandle = typeof body.createReadStream === 'function' && typeof body.fd === 'number';
+  return (Symbol.asyncIterator in body || isIterator || isFileHandle || tag === 'Blob' || tag === 'File' || body instanceof EventStream)
+    && typeof body.toJSON !== 'function';
+}
+
 /** @param {unknown} result What a handler returned. @returns {WireResponse} */
 function responseOf(result) {
   const { status, headers, body } = result instanceof RouteResponse ? result : new RouteResponse(result);
-  if (body === undefined || typeof body === 'string') {
-    return { status, headers, body: body?.toString() ?? '' };
+  if (body === undefined || typeof body === 'string' || body instanceof Uint8Array) {
+    return { status, headers, body: body ?? '' };
   }
-  if (body instanceof Uint8Array) {
-    return { status, headers, body_base64: Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('base64') };
+  if (typeof body === 'object' && body !== null && isStream(body)) {
+    return { status, headers, source: body };
   }
   // A Response of the Fetch API would be serialized as {} without any error.
   const tag = /** @type {{[Symbol.toStringTag]?: string} | null} */ (body)?.[Symbol.toStringTag];
   if (typeof body === 'function' || typeof body === 'symbol' || tag === 'Response') {
-    throw new TypeError('a route must return a JSON value, a string, a Buffer or a RouteResponse');
+    throw new TypeError('a route must return a JSON value, a string, a Buffer, a stream or a RouteResponse');
   }
   if ((body instanceof Table || body instanceof Tables) && needsRendering(body)) {
     return { status, headers, json: body, ...tableMembers(body) };
@@ -183,14 +230,26 @@ function statusOf(errno) {
   return Object.entries(STATUS_BY_ERRNO).find(([name]) => errnoOf(name) === errno)?.[1] ?? 500;
 }
 
-/** @param {Function} handler @param {Record<string, any>} sent @param {object} mgr @param {AbortSignal} signal */
-async function callRoute(handler, sent, mgr, signal) {
+/** @param {any} error @returns {number | undefined} The status if the error is not a failure of the module. */
+function statusOfError(error) {
+  if (error instanceof RouteError) {
+    return error.status;
+  }
+  if (error instanceof CommandError) {
+    return statusOf(error.errno);
+  }
+  // Node.js wraps the reason of a signal in an AbortError.
+  return error instanceof StreamError || (error?.name === 'AbortError' && error.cause instanceof StreamError) ? 400 : undefined;
+}
+
+/** @param {DeclaredRoute} route @param {Record<string, any>} sent @param {object} mgr @param {AbortSignal} signal */
+async function callRoute({ handler, declaration }, sent, mgr, signal) {
   try {
-    const result = await handler(requestOf(sent, signal), mgr);
+    const result = await handler(requestOf(sent, declaration.max_body_bytes !== undefined, signal), mgr);
     return responseOf(isCommandResult(result) ? outputOf(result) : result);
-  } catch (error) {
-    if (error instanceof RouteError || error instanceof CommandError) {
-      const status = error instanceof RouteError ? error.status : statusOf(error.errno);
+  } catch (/** @type {any} */ error) {
+    const status = statusOfError(error);
+    if (status !== undefined) {
       // The header makes the host send it as problem details.
       return responseOf(new RouteResponse({ error: error.message }, { status, headers: { 'x-mgrp-error': '1' } }));
     }

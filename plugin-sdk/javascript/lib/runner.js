@@ -13,7 +13,7 @@ const { reportLostCommands } = require('./lost-commands.js');
 const { MetricRegistry } = require('./metrics.js');
 const { Mgr } = require('./mgr.js');
 const { Options, declareOptions } = require('./options.js');
-const { callRoute, declareRoutes, describeRoutes } = require('./routes.js');
+const { declareRoutes, describeRoutes } = require('./routes.js');
 const { declareSchedules, runOf } = require('./schedules.js');
 const { Store } = require('./store.js');
 
@@ -49,14 +49,15 @@ class Runner {
   #schedules = new Map();
   #jobs = new Map();
   #routes = new Map();
-  #routeMgr;
+  #routeSurroundings;
+  #RouteCall; // Loaded with the first request.
   #running = new Map(); // Requests in progress that can be cancelled.
   #stop = new AbortController();
   #work = 'serve';
   #serving = null;
   #faulted = false;
 
-  /** @param host `call(method, params, {timeout})`, `notify(method, params)`, `backlog`, and `messageBytes` and `messageDir` to set. @param load finds the definition. */
+  /** @param host `call(method, params, {timeout})`, `notify(method, params)`, `backlog`, the frames and streams of a Connection, and `messageBytes` and `messageDir` to set. @param load finds the definition. */
   constructor(host, load = loadDefinition) {
     this.#host = host;
     this.#load = load;
@@ -67,7 +68,7 @@ class Runner {
     return this.#log;
   }
 
-  /** Answers a request of the host. A promise of undefined means: the answer is not wanted any more. */
+  /** Answers a request of the host. A promise of undefined means: the answer is not wanted any more, or was sent as a frame. */
   request(method, params, id) {
     if (!CAUSES.has(method)) {
       return this.#handle(method, params, id);
@@ -86,7 +87,7 @@ class Runner {
       // Also a cancelled run gets a response, so that the host knows when it has ended.
       case 'schedule': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#schedule(params, signal)).then(() => ({})));
       case 'job': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#job(params, signal)).then((step) => step ?? {}));
-      case 'route': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#route(params, signal)));
+      case 'route': return this.#route(params, id);
       case 'notify': return this.#afterMetrics(this.#notify(params));
       case 'remote': return this.#cancellable(id, (signal) => this.#remote(params, signal));
       case 'describe_routes': return describeRoutes(this.#routes);
@@ -298,12 +299,21 @@ class Runner {
     return this.#inModule(() => callJob(job, params, this.#mgrFor({ trigger: 'job' }), signal));
   }
 
-  async #route(params, signal) {
+  async #route(params, id) {
     const route = this.#routes.get(`${params.method} ${params.route}`);
     if (route === undefined) {
+      params.stream?.cancel('there is no such route');
       throw new RpcError(-32000, `this module has no route "${params.method} ${params.route}"`, { errno: -2 });
     }
-    return this.#inModule(() => callRoute(route.handler, params, this.#routeMgr ??= this.#mgrFor({ trigger: 'route' }), signal));
+    this.#RouteCall ??= require('./route-call.js').RouteCall;
+    this.#routeSurroundings ??= { connection: this.#host, mgr: this.#mgrFor({ trigger: 'route' }), flushMetrics: () => this.#metrics.flush() };
+    const call = new this.#RouteCall(id, params, this.#routeSurroundings);
+    this.#running.set(id, call);
+    try {
+      return await call.run(route);
+    } finally {
+      this.#running.delete(id);
+    }
   }
 
   // A caller that has its response must also see the metrics that its request has changed.
@@ -378,6 +388,8 @@ class Runner {
   }
 
   async #shutdown({ deadline_ms: deadlineMs = 5000, reason = 'exit', export_state: exportsState = false }) {
+    // A generator that returns because the module stops would otherwise end its stream as if that were complete.
+    this.#host.closeStreams('the module is shutting down');
     this.#stop.abort();
     try {
       await this.#inModule(() => this.#target?.shutdown?.(this.#mgr, reason));

@@ -5,11 +5,11 @@ const fs = require('node:fs');
 const net = require('node:net');
 const os = require('node:os');
 const path = require('node:path');
-const readline = require('node:readline');
 const { isDeepStrictEqual } = require('node:util');
 
 const RUNNER = path.join(__dirname, '..', 'runner.mjs');
 const LIMIT_MS = 60_000;
+const Kind = { MESSAGE: 1, PART: 2, END: 3, ABORT: 4, CREDIT: 5, CANCEL: 6 };
 
 /** Writes a plugin folder: `{ 'index.mjs': '…' }`. */
 function pluginFolder(t, files) {
@@ -26,7 +26,7 @@ function pluginFolder(t, files) {
 function moduleWith(members) {
   return { 'index.mjs': `
     import assert from 'node:assert/strict';
-    import { CommandError, RouteError, RouteResponse, Table, defineModule } from 'mgrp';
+    import { CommandError, EventStream, RouteError, RouteResponse, Table, defineModule } from 'mgrp';
     export default defineModule({ ${members} });` };
 }
 
@@ -39,6 +39,7 @@ class FakeHost {
   /** What answers the runner's calls: by method, from params to result. A thrown `{errno, message}` is an error answer. */
   answers = { hello: () => ({ protocol: 1 }) };
   calls = [];
+  frames = [];
   logs = [];
   dropped = 0;
   notifications = [];
@@ -113,10 +114,29 @@ class FakeHost {
     return this.request('command', { cmd: typeof cmd === 'string' ? { prefix: cmd } : cmd, inbuf: '', session: 7, deadline_ms: 30000, ...more });
   }
 
-  /** @param signature The method and path as the module has declared them. */
-  route(signature, more = {}) {
+  /**
+   * The result of a frame also has `bytes`, `body` as text and, if that is its type, `json`; or else the number of its `stream`.
+   * @param signature The method and path as the module has declared them.
+   */
+  route(signature, { body = '', stream = 0, id = this.#nextId++, ...more } = {}) {
     const [method, route] = signature.split(' ');
-    return this.request('route', { method, route, path: route, caller: 'test', deadline_ms: 30000, ...more });
+    const answer = new Promise((resolve, reject) => this.#waiting.set(id, { resolve, reject }));
+    const params = { method, route, path: route, caller: 'test', deadline_ms: 30000, ...more };
+    this.sendFrame(Kind.MESSAGE, stream, { jsonrpc: '2.0', id, method: 'route', params }, body);
+    return limited(answer, `the answer to ${signature}`);
+  }
+
+  sendFrame(kind, stream, head, data = '') {
+    const parts = [Buffer.from([0xff, kind, ...Array(12).fill(0)]), Buffer.from(JSON.stringify(head) ?? ''), Buffer.from(data)];
+    [stream, parts[1].length, parts[2].length].forEach((number, index) => parts[0].writeUInt32LE(number, 2 + 4 * index));
+    this.connection.write(Buffer.concat(parts));
+  }
+
+  /** Removes and returns the stream's first frame of one of these kinds. */
+  async nextFrame(stream, ...kinds) {
+    const isWanted = (frame) => frame.stream === stream && kinds.includes(frame.kind);
+    await this.until(() => this.frames.some(isWanted));
+    return this.frames.splice(this.frames.findIndex(isWanted), 1)[0];
   }
 
   schedule(name, more = {}) {
@@ -160,7 +180,40 @@ class FakeHost {
   #accept(connection) {
     this.connection = connection;
     connection.on('error', () => {});
-    readline.createInterface({ input: connection }).on('line', (line) => this.#receive(JSON.parse(line)));
+    let rest = Buffer.alloc(0);
+    connection.on('data', (chunk) => {
+      rest = Buffer.concat([rest, chunk]);
+      for (let length; (length = rest[0] === 0xff ? this.#readFrame(rest) : this.#readLine(rest)) > 0;) {
+        rest = rest.subarray(length);
+      }
+    });
+  }
+
+  /** Returns its length, or 0 if it is incomplete. */
+  #readLine(bytes) {
+    const length = bytes.indexOf('\n') + 1;
+    if (length > 0) {
+      this.#receive(JSON.parse(bytes.toString('utf8', 0, length)));
+    }
+    return length;
+  }
+
+  #readFrame(bytes) {
+    if (bytes.length < 14 || bytes.length < 14 + bytes.readUInt32LE(6) + bytes.readUInt32LE(10)) {
+      return 0;
+    }
+    const [kind, stream, headEnd] = [bytes[1], bytes.readUInt32LE(2), 14 + bytes.readUInt32LE(6)];
+    const head = JSON.parse(bytes.toString('utf8', 14, headEnd) || '{}');
+    const data = bytes.subarray(headEnd, headEnd + bytes.readUInt32LE(10));
+    if (kind === Kind.MESSAGE) {
+      const isJson = head.result.headers['content-type'] === 'application/json' && data.length > 0;
+      const content = stream === 0 ? { bytes: data, body: String(data), ...(isJson && { json: JSON.parse(data) }) } : { stream };
+      this.#receive({ ...head, result: { ...head.result, ...content } });
+    } else {
+      this.frames.push({ kind, stream, head, data });
+      this.#look();
+    }
+    return headEnd + data.length;
   }
 
   #receive(message) {
@@ -212,4 +265,4 @@ function limited(promise, what) {
   return Promise.race([promise, late]).finally(() => clearTimeout(timer));
 }
 
-module.exports = { FakeHost, moduleWith, pluginFolder, limited };
+module.exports = { FakeHost, Kind, moduleWith, pluginFolder, limited };

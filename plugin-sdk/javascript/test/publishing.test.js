@@ -75,7 +75,7 @@ test("A handler gets the request's parameters and body, and its result decides t
   assert.deepEqual(pool.json, { name: 'a/b', tags: ['x y', '&'] });
   assert.equal((await host.route('GET /pools/all')).body, 'all');
   const created = await host.route('PUT /pools/{name}', { body: '\uFEFF{"size": 3}\r\n' });
-  assert.deepEqual(created, { status: 201, headers: { etag: '1' }, json: { size: 3 } });
+  assert.deepEqual([created.status, created.headers.etag, created.json], [201, '1', { size: 3 }]);
   assert.equal((await host.route('DELETE /pools/{name}')).status, 204);
 });
 
@@ -106,14 +106,18 @@ test('A request that cannot be served gets the status that says why', async (t) 
     'GET /result': () => ({ retval: -2, stdout: '', stderr: 'no such pool' }),
     'GET /fetch': () => new Response('text'),
   }`));
-  const refusal = (status, error) => ({ status, headers: { 'x-mgrp-error': '1' }, json: { error } });
-  const latin1 = { body_base64: Buffer.from('café', 'latin1').toString('base64') };
+  const refusal = async (...request) => {
+    const { status, headers, json } = await host.route(...request);
+    assert.deepEqual(headers, { 'x-mgrp-error': '1', 'content-type': 'application/json' });
+    return [status, json];
+  };
+  const latin1 = { body: Buffer.from('café', 'latin1') };
 
   assert.equal((await host.route('POST /json', { body: '{' })).status, 400);
-  assert.deepEqual(await host.route('POST /text', latin1), refusal(400, "the request's body is not UTF-8"));
-  assert.deepEqual(await host.route('GET /gone'), refusal(410, 'it is gone'));
-  assert.deepEqual(await host.route('GET /busy'), refusal(409, 'the job is running'));
-  assert.deepEqual(await host.route('GET /result'), refusal(404, 'no such pool'));
+  assert.deepEqual(await refusal('POST /text', latin1), [400, { error: "the request's body is not UTF-8" }]);
+  assert.deepEqual(await refusal('GET /gone'), [410, { error: 'it is gone' }]);
+  assert.deepEqual(await refusal('GET /busy'), [409, { error: 'the job is running' }]);
+  assert.deepEqual(await refusal('GET /result'), [404, { error: 'no such pool' }]);
   await assert.rejects(host.route('GET /fetch'), /must return a JSON value/);
 });
 

@@ -360,9 +360,11 @@ class Runner:
     def _on_route(self, number: int, params: "Any") -> None:
         if self._routes is None:
             from .route_requests import RouteRequests
-            self._routes = RouteRequests(self.connection, self._commands, lambda key, sent: self._handle("route", key, sent),
-                                         self._fail, self._flush_metrics)
+            self._routes = RouteRequests(self.connection, self._commands, self._handle_route, self._fail, self._flush_metrics)
         self._routes.start(number, params, self._streaming_routes)
+
+    def _handle_route(self, key: str, params: "Any") -> "Any":
+        return flow.call(lambda: self._handle("route", key, params), params.get("within") or (), None, is_request=True)
 
     def _on_describe_routes(self, number: int, params: "Any") -> None:
         from .routes import describe_routes
