@@ -8,4 +8,6 @@ const { EventStream } = require('./lib/server-events.js');
 const { Findings } = require('./lib/findings.js');
 const { Table, Tables } = require('./lib/table.js');
 
-module.exports = { defineModule, MgrModule, CommandError, EventStream, Findings, HostError, JobStep, RouteError, RouteResponse, Table, Tables };
+module.exports = {
+  defineModule, MgrModule, CommandError, EventStream, Findings, HostError, JobStep, RouteError, RouteResponse, Table, Tables,
+};

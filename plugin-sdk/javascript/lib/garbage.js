@@ -18,7 +18,7 @@ function collectGarbage(...options) {
 /** @returns {Collector} */
 function findCollector() {
   if (globalThis.gc !== undefined) {
-    return globalThis.gc;
+    return /** @type {Collector} */ (globalThis.gc);
   }
   // The flag affects only contexts that are created while it is set, so the module gets no global 'gc'.
   const { setFlagsFromString } = require('node:v8');

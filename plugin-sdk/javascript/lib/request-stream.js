@@ -4,7 +4,8 @@
 
 const { Readable } = require('node:stream');
 
-/** @typedef {Pick<import('./streams.js').IncomingStream, 'read' | 'cancel' | 'onFail'>} Source */
+/** @typedef {InstanceType<typeof import('./streams.js').IncomingStream>} IncomingStream */
+/** @typedef {Pick<IncomingStream, 'read' | 'cancel' | 'onFail'>} Source */
 
 const CLOSED = 'the handler has closed it';
 

@@ -8,11 +8,14 @@ const { callRoute } = require('./routes.js');
 const FRAMED_BODY_BYTES = 1024 * 1024;
 const ERRORS_OF_A_CANCEL = ['ABORT_ERR', 'ERR_STREAM_PREMATURE_CLOSE'];
 
+/** @typedef {InstanceType<typeof import('./connection.js').Connection>} Connection */
+/** @typedef {InstanceType<typeof import('./streams.js').IncomingStream>} IncomingStream */
+/** @typedef {InstanceType<typeof import('./streams.js').OutgoingStream>} OutgoingStream */
 /** @typedef {import('./routes.js').WireResponse} WireResponse */
 /** @typedef {import('./streamed-bodies.js').StreamedBody} StreamedBody */
 /**
  * @typedef {object} Surroundings
- * @property {import('./connection.js').Connection} connection
+ * @property {Connection} connection
  * @property {{log: {error(format: string, ...values: unknown[]): void}}} mgr
  * @property {() => void} flushMetrics
  */
@@ -24,9 +27,9 @@ class RouteCall {
   #surroundings;
   #controller = new AbortController();
   #isWanted = true;
-  /** @type {import('./streams.js').IncomingStream | undefined} */
+  /** @type {IncomingStream | undefined} */
   #incoming;
-  /** @type {import('./streams.js').OutgoingStream | undefined} */
+  /** @type {OutgoingStream | undefined} */
   #outgoing;
   /** @type {unknown} The error that the host has got. A web stream rejects with it again when it is closed. */
   #failure;
@@ -56,7 +59,8 @@ class RouteCall {
       if (!this.#isWanted) {
         return undefined;
       }
-      const { body, source, ...result } = await this.#callHandler(route);
+      const result = await this.#callHandler(route);
+      const { body, source } = result;
       if (source !== undefined) {
         await this.#sendStream(result, source);
       } else if (!this.#isWanted) {
@@ -95,9 +99,13 @@ class RouteCall {
 
   /** @param {WireResponse} result @param {string | undefined} media The default type. @param {object} [more] */
   #head({ status, headers }, media, more) {
-    const hasType = media === undefined || Object.keys(headers).some((name) => name.toLowerCase() === 'content-type');
-    const result = { status, headers: hasType ? headers : { ...headers, 'content-type': media }, ...more };
-    return `{"jsonrpc":"2.0","id":${this.#id},"result":${JSON.stringify(result)}}`;
+    const names = Object.keys(headers);
+    const start = `{"jsonrpc":"2.0","id":${this.#id},"result":`;
+    if (names.length === 0 && more === undefined && Number.isInteger(status)) { // The usual case, whose types need no escapes.
+      return `${start}{"status":${status},"headers":{${media === undefined ? '' : `"content-type":"${media}"`}}}}`;
+    }
+    const hasType = media === undefined || names.some((name) => name.toLowerCase() === 'content-type');
+    return `${start}${JSON.stringify({ status, headers: hasType ? headers : { ...headers, 'content-type': media }, ...more })}}`;
   }
 
   /** @param {WireResponse} result */
@@ -160,7 +168,7 @@ class RouteCall {
     }
   }
 
-  /** @param {import('./streams.js').OutgoingStream} stream @param {StreamedBody} body @param {() => Promise<unknown>} close */
+  /** @param {OutgoingStream} stream @param {StreamedBody} body @param {() => Promise<unknown>} close */
   async #write(stream, body, close) {
     this.#outgoing = stream;
     if (this.#controller.signal.aborted) {

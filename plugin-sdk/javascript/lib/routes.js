@@ -123,6 +123,16 @@ function declareStream({ maxBodyBytes, schema }, key) {
   return { max_body_bytes: maxBodyBytes };
 }
 
+// All requests share this getter. With one for each, V8 would keep them until a full garbage collection.
+const OPEN_STREAM = Symbol('openStream');
+const LAZY_STREAM = {
+  enumerable: true,
+  /** @this {{[OPEN_STREAM](): object}} */
+  get() {
+    return this[OPEN_STREAM]();
+  },
+};
+
 /** @returns {never} */
 function refuseWholeBody() {
   throw new TypeError('this route has maxBodyBytes, so it must read its body from request.stream');
@@ -148,10 +158,9 @@ function requestOf(sent, isStreaming, signal) {
     body,
     text,
     json: () => parseBody(text()),
-    get stream() {
-      return stream ??= require('./request-stream.js').createRequestStream(sent.stream, body);
-    },
+    [OPEN_STREAM]: () => stream ??= require('./request-stream.js').createRequestStream(sent.stream, body),
   };
+  Object.defineProperty(request, 'stream', LAZY_STREAM);
   // It is not enumerable, so that the request can be copied.
   return isStreaming ? Object.defineProperty(request, 'body', { get: refuseWholeBody, enumerable: false }) : request;
 }

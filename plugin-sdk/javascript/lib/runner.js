@@ -57,7 +57,7 @@ class Runner {
   #serving = null;
   #faulted = false;
 
-  /** @param host `call(method, params, {timeout})`, `notify(method, params)`, `backlog`, the frames and streams of a Connection, and `messageBytes` and `messageDir` to set. @param load finds the definition. */
+  /** @param host the Connection. @param load finds the definition. */
   constructor(host, load = loadDefinition) {
     this.#host = host;
     this.#load = load;
@@ -306,7 +306,9 @@ class Runner {
       throw new RpcError(-32000, `this module has no route "${params.method} ${params.route}"`, { errno: -2 });
     }
     this.#RouteCall ??= require('./route-call.js').RouteCall;
-    this.#routeSurroundings ??= { connection: this.#host, mgr: this.#mgrFor({ trigger: 'route' }), flushMetrics: () => this.#metrics.flush() };
+    this.#routeSurroundings ??= {
+      connection: this.#host, mgr: this.#mgrFor({ trigger: 'route' }), flushMetrics: () => this.#metrics.flush(),
+    };
     const call = new this.#RouteCall(id, params, this.#routeSurroundings);
     this.#running.set(id, call);
     try {

@@ -5,7 +5,7 @@
 const { collectGarbage } = require('./garbage.js');
 
 const COLLECT_EVERY_BYTES = 4 * 1024 * 1024;
-const MAX_SURVIVING_BYTES = 12 * 1024 * 1024;
+const MAX_SURVIVING_BYTES = 6 * 1024 * 1024;
 const IS_V8 = process.versions.v8 !== undefined;
 
 let noted = 0;

@@ -8,12 +8,13 @@ const { promisify } = require('node:util');
 const { EventStream, encodeEvent } = require('./server-events.js');
 const { noteBuffers } = require('./stream-garbage.js');
 
+/** @typedef {InstanceType<typeof import('./streams.js').OutgoingStream>} OutgoingStream */
 /**
  * Owns what the handler has returned. `close` can be called while `writeTo` waits for the source.
  * @typedef {object} StreamedBody
  * @property {{size: number, modified_ms?: number}} [file] The result's member of that name.
  * @property {string} [media]
- * @property {(stream: import('./streams.js').OutgoingStream, first: import('./streams.js').Credit) => Promise<void>} writeTo
+ * @property {(stream: OutgoingStream, first: import('./streams.js').Credit) => Promise<void>} writeTo
  * @property {() => unknown} close
  */
 /** @typedef {{next(): any, close(): unknown}} Items */

@@ -10,6 +10,7 @@ const PART_BYTES = 256 * 1024;
 const WINDOW_BYTES = 4 * PART_BYTES;
 const MIN_COST = 16 * 1024;
 
+/** @typedef {InstanceType<typeof import('./frames.js').FrameWriter>} FrameWriter */
 /** @typedef {import('./frames.js').Frame} Frame */
 /** @typedef {{bytes: number, offset?: number, length?: number}} Credit */
 
@@ -21,7 +22,7 @@ class Streams {
   #lastNumber = 0;
   #closed;
 
-  /** @param {import('./frames.js').FrameWriter} writer @param {string | undefined} closed The reason, if it begins closed. */
+  /** @param {FrameWriter} writer @param {string | undefined} closed The reason, if it begins closed. */
   constructor(writer, closed) {
     this.#closed = closed;
     this.writer = writer;
@@ -34,7 +35,7 @@ class Streams {
     return stream;
   }
 
-  /** Sends the message `head`, whose body is a new stream. @param {string} head @param {(reason: StreamError) => void} onOver */
+  /** Sends the message `head`, whose body is a new stream. @param {string} head @param {(reason: Error) => void} onOver */
   open(head, onOver) {
     const number = ++this.#lastNumber;
     const stream = new OutgoingStream(this, number, onOver);
@@ -62,9 +63,9 @@ class Streams {
 
 /** The body of a request. Only its end gives null, and everything else that stops it gives a StreamError. */
 class IncomingStream {
-  /** @type {(error: StreamError) => void} Called when the rest of the body will not arrive, unless `cancel` is the cause. */
+  /** @type {(error: Error) => void} Called when the rest of the body will not arrive, unless `cancel` is the cause. */
   onAbort = () => {};
-  /** @type {(error: StreamError) => void} Called when the rest of the body cannot be read for any reason. */
+  /** @type {(error: Error) => void} Called when the rest of the body cannot be read for any reason. */
   onFail = () => {};
   #streams;
   #number;
@@ -73,7 +74,7 @@ class IncomingStream {
   #hasEnded = false;
   #hasGranted = false;
   #consumed = 0;
-  /** @type {StreamError | undefined} */
+  /** @type {Error | undefined} */
   #error;
   /** @type {PromiseWithResolvers<void> | undefined} */
   #changed;
@@ -162,12 +163,12 @@ class OutgoingStream {
   #credit = 0;
   /** @type {Credit | undefined} */
   #firstCredit;
-  /** @type {StreamError | undefined} */
+  /** @type {Error | undefined} */
   #over;
   /** @type {PromiseWithResolvers<void> | undefined} */
   #changed;
 
-  /** @param {Streams} streams @param {number} number @param {(reason: StreamError) => void} onOver */
+  /** @param {Streams} streams @param {number} number @param {(reason: Error) => void} onOver */
   constructor(streams, number, onOver) {
     this.#streams = streams;
     this.#number = number;
@@ -196,7 +197,10 @@ class OutgoingStream {
     noteBuffers(data.length);
   }
 
-  /** Sends `length` bytes, which `fill` puts into each part in turn. @param {number} length @param {(part: Buffer) => Promise<void>} fill */
+  /**
+   * Sends `length` bytes, which `fill` puts into each part in turn.
+   * @param {number} length @param {(part: Buffer) => Promise<void>} fill
+   */
   async writeFrom(length, fill) {
     for (let left = length; left > 0; left -= PART_BYTES) {
       const partBytes = Math.min(left, PART_BYTES);

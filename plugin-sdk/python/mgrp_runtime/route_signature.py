@@ -143,8 +143,8 @@ class RouteSignature:
             self.problem = "'%s' needs a type annotation, and must not be positional-only" % parameter.name
         elif not bound.is_raw and isinstance(opaque := find(bound.shape, lambda shape: isinstance(shape, Opaque)), Opaque):
             kind = "an annotation that cannot be evaluated" if opaque.hint is Unresolved else "the type %s" % opaque.hint
-            self.problem = "'%s' has %s; use str, int, float, bool, Literal, Enum, list, dict, TypedDict or a dataclass, or bytes for the " \
-                "raw body" % (parameter.name, kind)
+            self.problem = "'%s' has %s; use str, int, float, bool, Literal, Enum, list, dict, TypedDict, a dataclass or bytes" % (
+                parameter.name, kind)
         elif isinstance(limited := find(bound.shape, _has_useless_limit), Limited):
             self.problem = "'%s' has a Field whose %s does not apply to its type" % (parameter.name, limited.find_useless_limit())
         elif bound.place == "body" and any(other.place == "body" for other in self._inputs):

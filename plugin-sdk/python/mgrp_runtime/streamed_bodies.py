@@ -107,7 +107,7 @@ class _OtherFile(StreamedBody):
 def open_body(source: Any) -> StreamedBody:
     if isinstance(source, EventStream):
         return _Events(source.events)
-    if not hasattr(source, "read"):
+    if not callable(getattr(source, "read", None)):
         return _Items(source)
     try:
         return _open_file(source)

@@ -17,6 +17,7 @@ PART_BYTES = 256 * 1024
 _WINDOW_BYTES = 4 * PART_BYTES
 _MIN_COST = 16 * 1024
 _READ_BUFFER_BYTES = 64 * 1024
+_SPARE_BUFFERS = 8
 
 SendFrame = Callable[[int, int, bytes, Any], None]
 
@@ -31,6 +32,7 @@ class Streams:
         self._numbers = itertools.count(1)
         self._opening = threading.Lock()  # The host gets the streams in the order of their numbers.
         self._closed = closed
+        self.spare: deque[Any] = deque(maxlen=_SPARE_BUFFERS)
 
     def accept(self, number: int) -> IncomingStream:
         stream = self.incoming[number] = IncomingStream(self, number)
@@ -46,7 +48,11 @@ class Streams:
             stream.abort(self._closed)
         return stream
 
-    def receive(self, kind: int, number: int, head: bytes, data: bytes) -> None:
+    def rent(self, count: int) -> memoryview:
+        """Room for a large part. New memory for each would cost more than receiving it, because of its page faults."""
+        return memoryview(self.spare.pop() if self.spare else bytearray(PART_BYTES))[:count]
+
+    def receive(self, kind: int, number: int, head: bytes, data: bytes | memoryview) -> None:
         if kind in (frames.CREDIT, frames.CANCEL):
             if (outgoing := self.outgoing.get(number)) is not None:
                 outgoing.receive(kind, json.loads(head or b"{}"))
@@ -76,7 +82,7 @@ class IncomingStream(io.RawIOBase):
         self._streams = streams
         self._number = number
         self._changed = threading.Condition()
-        self._parts: deque[bytes] = deque()
+        self._parts: deque[bytes | memoryview] = deque()
         self._offset = 0  # In the first part.
         self._has_ended = False
         self._has_granted = False
@@ -106,6 +112,8 @@ class IncomingStream(io.RawIOBase):
             self._offset += count
             if self._offset == len(part):
                 self._parts.popleft()
+                if isinstance(part, memoryview):
+                    self._streams.spare.append(part.obj)
                 self._offset = 0
                 self._consumed += max(len(part), _MIN_COST)
             granted = self._consumed if self._consumed >= PART_BYTES else 0
@@ -119,7 +127,7 @@ class IncomingStream(io.RawIOBase):
         self.cancel("the handler has closed it")
         super().close()
 
-    def receive(self, kind: int, head: bytes, data: bytes) -> None:
+    def receive(self, kind: int, head: bytes, data: bytes | memoryview) -> None:
         if kind == frames.ABORT:
             self._fail(json.loads(head or b"{}").get("message") or "the manager has aborted it")
             self.on_abort()

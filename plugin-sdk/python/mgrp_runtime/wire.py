@@ -227,7 +227,7 @@ class Connection:
         try:
             while True:
                 if start == len(data):
-                    data, start = self._receive(_READ_BYTES), 0
+                    data, start = self._receive(), 0
                 data, start = self._read_frame(data, start) if data[start] == frames.MARK else self._read_line(data, start)
         except EOFError:
             return
@@ -259,7 +259,7 @@ class Connection:
             waiting += len(parts[-1])
             if waiting > self.message_bytes + _READ_BYTES:
                 raise HostError("the host sent a line longer than %d bytes" % self.message_bytes, errno.E2BIG)
-            data, start = self._receive(_READ_BYTES), 0
+            data, start = self._receive(), 0
         line = b"".join([*parts, data[start:end]]) if parts else data[start:end]
         parts.clear()
         if line:
@@ -269,11 +269,16 @@ class Connection:
     def _read_frame(self, data: bytes, start: int) -> "tuple[bytes, int]":
         """As `_read_line`."""
         while len(data) - start < frames.HEADER.size:
-            data, start = data[start:] + self._receive(_READ_BYTES), 0
+            data, start = data[start:] + self._receive(), 0
         _, kind, stream, head_bytes, data_bytes = frames.HEADER.unpack_from(data, start)
         if head_bytes + data_bytes > self.message_bytes:
             raise HostError("the host sent a frame longer than %d bytes" % self.message_bytes, errno.E2BIG)
         head, start = self._take(data, start + frames.HEADER.size, head_bytes)
+        if kind == frames.PART and self._streams is not None and data_bytes >= _READ_BYTES:
+            part = self._streams.rent(data_bytes)
+            start = self._take_into(data, start, part)
+            self._streams.receive(kind, stream, head, part)
+            return data, start
         body, start = self._take(data, start, data_bytes)
         if kind == frames.MESSAGE:
             self._dispatch(head, {"stream": self.streams.accept(stream)} if stream else {"body": body})
@@ -283,29 +288,37 @@ class Connection:
 
     def _take(self, data: bytes, start: int, count: int) -> "tuple[bytes, int]":
         """Returns `count` bytes from `start`, and the position after them. It receives what `data` lacks, and nothing more."""
-        missing = start + count - len(data)
-        if missing <= 0:
+        if start + count <= len(data):
             return data[start:start + count], start + count
-        parts = [memoryview(data)[start:]]
-        while missing > 0:
-            parts.append(memoryview(self._receive(missing, _WAIT_FOR_ALL)))
-            missing -= len(parts[-1])
-        return b"".join(parts), len(data)
+        target = memoryview(bytearray(count))
+        end = self._take_into(data, start, target)
+        return bytes(target), end
 
-    def _receive(self, count: int, flags: int = 0) -> bytes:
-        """Raises EOFError when the connection is closed."""
+    def _take_into(self, data: bytes, start: int, target: memoryview) -> int:
+        filled = min(len(target), len(data) - start)
+        target[:filled] = memoryview(data)[start:start + filled]
+        start += filled
+        while filled < len(target):
+            filled += self._read_socket(self._sock.recvmsg_into, [target[filled:]], _WAIT_FOR_ALL)
+        return start
+
+    def _receive(self) -> bytes:
+        return self._read_socket(self._sock.recvmsg, _READ_BYTES, 0)
+
+    def _read_socket(self, read: "Any", target: "Any", flags: int) -> "Any":
+        """`read` is `recvmsg` or `recvmsg_into`. Raises EOFError when the connection is closed."""
         try:
             # Linux wakes a thread that waits in recvmsg whenever the host reads from this socket. It does not wake one that waits in poll.
             self._readable.poll()
-            data, attached, _, _ = self._sock.recvmsg(count, _ATTACHED_BYTES, flags | _CLOSE_ON_EXEC)
+            received, attached, _, _ = read(target, _ATTACHED_BYTES, flags | _CLOSE_ON_EXEC)
         except OSError:
             raise EOFError from None
-        if not data:
+        if not received:
             raise EOFError
         for _, kind, content in attached:
             if kind == socket.SCM_RIGHTS and len(content) == _DESCRIPTOR_BYTES:
                 self.sockets.receive(int.from_bytes(content, sys.byteorder))
-        return data
+        return received
 
     def _dispatch(self, line: bytes, body: "Optional[Dict[str, Any]]" = None) -> None:
         """`body` has the members that a frame adds to the parameters."""

@@ -41,7 +41,8 @@ class Move:
 
 
 def call(method, path="/", body="", **members):
-    return RouteSignature(method, path, None).call(method, lambda: Request({"method": "POST", "path": path, "body": body.encode(), **members}))
+    request = Request({"method": "POST", "path": path, "body": body.encode(), **members})
+    return RouteSignature(method, path, None).call(method, lambda: request)
 
 
 class RouteMistakeTests(unittest.TestCase):

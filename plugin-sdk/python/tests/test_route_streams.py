@@ -92,7 +92,8 @@ class Module(MgrModule):
     def events(self, request: Request) -> EventStream:
         def wait():
             yield "first"
-            request.cancelled.wait(30)
+            notes.put("waiting")
+            request.cancelled.wait()
             notes.put("woken")
         return EventStream(wait())
 
@@ -327,6 +328,7 @@ class EventStreamTests(StreamCase):
         stream = self.runner.route("GET /events")["stream"]
         self.runner.send_frame(CREDIT, stream, {"bytes": WINDOW})
         self.assertEqual(self.next_frame(stream)[2], b"data: first\n\n")
+        self.assertEqual(self.note(), "waiting")
         self.runner.send_frame(CANCEL, stream, {"message": "gone"})
 
         self.assertEqual(self.note(), "woken")
