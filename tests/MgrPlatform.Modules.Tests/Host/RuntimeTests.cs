@@ -220,6 +220,28 @@ public sealed class RuntimeTests
         string Advice() => string.Join('\n', JintAdvice.For(PluginCatalog.Read($"{plugins}/greeter_js"), computes: true));
     }
 
+    [Theory]
+    [InlineData("return fs.createReadStream(path);", "createReadStream")]
+    [InlineData("return Readable.from(rows);", "Readable.from")]
+    [InlineData("return new Blob([text]);", "Blob")]
+    [InlineData("return fs.promises.open(path);", "promises.open")]
+    [InlineData("import { open, rm } from 'node:fs/promises';", "open")]
+    [InlineData("const { pipeline } = require('stream');", "pipeline")]
+    [InlineData("request.stream.pipe(file);", "request.stream.pipe")]
+    [InlineData("for await (const chunk of request.stream) { breaker.open(new EventStream(chunk)); }", null)]
+    [InlineData("import { open } from './door.js'; import { rm } from 'node:fs/promises';", null)]
+    public void A_stream_that_Jint_lacks_is_reported(string code, string? name)
+    {
+        var plugins = Directory.CreateTempSubdirectory("mgrp-").FullName;
+        TestModules.Copy("greeter_js", plugins);
+        TestModuleHost.WriteFile(plugins, "greeter_js", "a.mjs", code);
+
+        var advice = JintAdvice.For(PluginCatalog.Read($"{plugins}/greeter_js"), computes: false).ToList();
+        Directory.Delete(plugins, recursive: true);
+
+        Assert.Equal(name is null ? [] : [$"a.mjs:1 needs {name}"], advice.Select(static line => line.Split(',')[0]));
+    }
+
     private static int ParentOf(int id) => int.Parse(File.ReadAllText($"/proc/{id}/stat").Split(' ')[3], CultureInfo.InvariantCulture);
 
     private static async Task<string> AskAsync(TestModuleHost test, string prefix, params (string, JsonNode)[] arguments)

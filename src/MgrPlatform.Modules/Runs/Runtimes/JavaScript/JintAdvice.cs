@@ -27,9 +27,7 @@ public static partial class JintAdvice
             where file is { Extension: ".js" or ".mjs" or ".cjs" or ".ts" or ".mts", Length: > 0 } && !TestPath().IsMatch(path)
             from line in File.ReadLines(file.FullName).Index()
             where !line.Item.StartsWith("import type ", StringComparison.Ordinal)
-            from use in Use().Matches(line.Item)
-            let name = use.Groups["name"].Value
-            where name is "createServer" or "child_process" or "node:child_process" || ModuleResolver.NeedsNode(name)
+            from name in FindMissing(line.Item)
             select $"{path}:{line.Index + 1} needs {name}, which Jint lacks";
         var when = manifest.Engine == ScriptEngine.Jint ? "its manifest selects Jint" : "a manager without Node.js runs it on Jint";
         return uses.Concat(addons).Take(MaxWarnings)
@@ -37,9 +35,24 @@ public static partial class JintAdvice
             .Select(warning => $"{warning}; {when}. \"engine\": \"node\" prevents that");
     }
 
+    private static IEnumerable<string> FindMissing(string line) => Import().Matches(line).Select(static use => use.Groups["name"].Value)
+        .Where(static name => name is "child_process" or "node:child_process" || ModuleResolver.NeedsNode(name))
+        .Concat(MissingApi().Matches(line).Select(static use => use.Groups["name"].Value));
+
     [GeneratedRegex(@"(^|/)tests?/|\.test\.|\.d\.m?ts$")]
     private static partial Regex TestPath();
 
-    [GeneratedRegex("""\b(?:from|import|require)\s*\(?['"](?<name>[^'"]+)['"]|\b(?<name>createServer)\(""")]
-    private static partial Regex Use();
+    [GeneratedRegex("""\b(?:from|import|require)\s*\(?['"](?<name>[^'"]+)['"]""")]
+    private static partial Regex Import();
+
+    /// <summary>Servers, and the streams and files that a route could use. Jint has their modules, but not these members.</summary>
+    [GeneratedRegex(
+        """
+        \b(?<name>createServer|createReadStream|createWriteStream|openAsBlob|Readable\.from|ReadableStream\.from)\(
+        | \bnew\s+(?<name>Readable|PassThrough|Transform|ReadableStream|TransformStream|Blob)\(
+        | \b(?<name>(?:fs|promises)\.open|request\.stream\.(?:pipe|on|once|read|toArray))\(
+        | \b(?<name>open|pipeline)\b (?=[\w\s,]*\}\s*(?:from|=\s*require\()\s*['"](?:node:)?(?:fs|stream)(?:/promises)?['"])
+        """,
+        RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex MissingApi();
 }
