@@ -19,7 +19,7 @@ public sealed class TranscriptTests
         let languages = transcript.Languages
         from sdk in SdkUnderTest.All.Concat(SdkUnderTest.Others)
         where (languages.IsEmpty || languages.Contains(sdk.Language)) && inGate == (SdkUnderTest.All.Contains(sdk) || Main.Contains(name))
-        where !transcript.NeedsServers || sdk.Language != "javascript" || SdkUnderTest.All.Contains(sdk) // The others run on Jint.
+        where !transcript.NeedsNode || sdk.Language != "javascript" || SdkUnderTest.All.Contains(sdk) // The others run on Jint.
         let row = new TheoryDataRow<string, string>(sdk.Name, name)
         select SdkUnderTest.All.Contains(sdk) && Main.Contains(name) ? row : row.WithTrait("tier", "slow");
 

@@ -1,6 +1,6 @@
 // What plugin-sdk/protocol/transcripts/README.md asks of the conformance module, in JavaScript.
 import { createServer } from 'node:net';
-import { CommandError, Findings, JobStep, RouteResponse, Table, defineModule } from 'mgrp';
+import { CommandError, EventStream, Findings, JobStep, RouteResponse, Table, defineModule } from 'mgrp';
 import { placementReport } from './placement-report.mjs';
 
 const NONE = '(none)';
@@ -70,6 +70,45 @@ export default defineModule({
         await mgr.sendCommand('delete');
         throw new Error('route broke');
       },
+    },
+    'PUT /upload': {
+      maxBodyBytes: 2 ** 30,
+      async handler({ stream }) {
+        let count = 0;
+        try {
+          for await (const chunk of stream) {
+            count += chunk.length;
+          }
+        } catch {
+          return 'aborted';
+        }
+        return `${count} bytes`;
+      },
+    },
+    'PUT /unread': { maxBodyBytes: 2 ** 30, handler() {} },
+    'GET /download': {
+      async *handler(request, mgr) {
+        try {
+          yield* Array(6).fill(Buffer.alloc(262144, 'x'));
+        } finally {
+          mgr.log.info('download closed');
+        }
+      },
+    },
+    'GET /broken': {
+      async *handler() {
+        yield 'half';
+        throw new Error('stream broke');
+      },
+    },
+    'GET /file': { handler: () => new Blob(['0123456789']) },
+    'GET /events': {
+      handler: ({ signal }, mgr) => new EventStream((async function* () {
+        yield { data: { up: true }, id: 1, event: 'osd' };
+        mgr.log.info('events waiting');
+        await new Promise((resolve) => signal.addEventListener('abort', resolve));
+        mgr.log.info('events over');
+      })()),
     },
   },
 

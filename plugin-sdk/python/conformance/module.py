@@ -1,8 +1,9 @@
 """The module that the conformance transcripts run against. The other SDKs' conformance modules are ports of it."""
 
+import io
 import json
 import threading
-from typing import Annotated, Any, List, Optional, Union
+from typing import Annotated, Any, BinaryIO, Iterator, List, Optional, Union
 
 from mgr_module import CLICommand, CLIReadCommand, HandleCommandResult, MgrModule, NotifyType, Option, OSDMap
 import mgrp
@@ -292,6 +293,42 @@ class Module(MgrModule):
     def delete_thing(self) -> None:
         self.mon_command({"prefix": "delete"})
         raise ValueError("route broke")
+
+    @route("PUT", "/upload", max_body_bytes=1 << 30)
+    def upload(self, request: Request) -> str:
+        try:
+            return "%d bytes" % len(request.stream.read())
+        except OSError:
+            return "aborted"
+
+    @route("PUT", "/unread", max_body_bytes=1 << 30)
+    def unread(self, request: Request) -> None:
+        pass
+
+    @route("GET", "/download")
+    def download(self) -> Iterator[bytes]:
+        try:
+            yield from [b"x" * 262144] * 6
+        finally:
+            self.log.info("download closed")
+
+    @route("GET", "/broken")
+    def broken(self) -> Iterator[bytes]:
+        yield b"half"
+        raise ValueError("stream broke")
+
+    @route("GET", "/file")
+    def file(self) -> BinaryIO:
+        return io.BytesIO(b"0123456789")
+
+    @route("GET", "/events")
+    def events(self, request: Request) -> mgrp.EventStream:
+        def produce() -> Iterator[mgrp.ServerEvent]:
+            yield mgrp.ServerEvent({"up": True}, id=1, event="osd")
+            self.log.info("events waiting")
+            request.cancelled.wait()
+            self.log.info("events over")
+        return mgrp.EventStream(produce())
 
     # Other modules call these.
 

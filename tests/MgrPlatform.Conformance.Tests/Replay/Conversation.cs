@@ -16,6 +16,7 @@ internal sealed class Conversation : IAsyncDisposable
     private readonly Placeholders _placeholders;
     private readonly ProtocolSchema _schema = new(SchemaFile.Closed);
     private readonly LogLines _log;
+    private readonly RunnerStreams _streams = new();
     private readonly List<JsonNode> _maybe = [];
     private readonly List<TranscriptLine> _expected = [];
 
@@ -53,25 +54,19 @@ internal sealed class Conversation : IAsyncDisposable
     {
         foreach (var line in _transcript.Lines)
         {
-            if (line.IsOf("runner") && line.Content["message"] is not null)
+            if (line.IsOf("runner") && (line.Content["message"] ?? line.Content["frame"]) is not null)
             {
                 _expected.Add(line);
                 continue;
             }
 
-            await ExpectAsync(
-                line,
-                () => _expected.Count == 0,
-                () => $"still missing: {_expected[0].Content["message"]!.ToJsonString()}",
-                cancellationToken);
+            await ExpectAsync(line, () => _expected.Count == 0, Missing, cancellationToken);
             await PlayAsync(line, cancellationToken);
         }
 
-        await ExpectAsync(
-            _transcript.Lines[^1],
-            () => _expected.Count == 0,
-            () => $"still missing: {_expected[0].Content["message"]!.ToJsonString()}",
-            cancellationToken);
+        await ExpectAsync(_transcript.Lines[^1], () => _expected.Count == 0, Missing, cancellationToken);
+
+        string Missing() => $"still missing: {_expected[0].Content.ToJsonString()}";
     }
 
     public ValueTask DisposeAsync() => _runner.DisposeAsync();
@@ -79,15 +74,26 @@ internal sealed class Conversation : IAsyncDisposable
     private async Task PlayAsync(TranscriptLine line, CancellationToken cancellationToken)
     {
         var problem = "";
-        if (line.Content["message"] is { } message)
+        if ((line.Content["message"] ?? line.Content["frame"]) is not null)
         {
-            var filled = _placeholders.Fill(message)!.AsObject();
-            if (_schema.Check("host", filled) is { } wrong)
+            var filled = _placeholders.Fill(line.Content)!.AsObject();
+            if (filled["message"] is JsonObject message && _schema.Check("host", message) is { } wrong)
             {
                 throw Fail(line, $"the transcript itself is not as the schema says: {wrong}");
             }
 
-            await _runner.SendAsync(filled, cancellationToken);
+            var item = WireItem.Of(filled);
+            _streams.NoteSent(item);
+            await _runner.SendAsync(item, cancellationToken);
+        }
+        else if (_placeholders.Fill(line.Content["parts"]) is { } parts)
+        {
+            var (stream, text) = ((uint)parts["stream"]!, (string)parts["text"]!);
+            await ExpectAsync(line, () => _streams.Has(stream, text), () => $"stream {stream} lacks data", cancellationToken);
+            if (!_streams.TryTake(stream, text))
+            {
+                throw Fail(line, $"stream {stream} has other data");
+            }
         }
         else if (line.Content["maybe"] is { } maybe)
         {
@@ -145,28 +151,40 @@ internal sealed class Conversation : IAsyncDisposable
         limit.CancelAfter(Limit);
         while (!met())
         {
-            JsonObject? message;
+            WireItem? item;
             try
             {
-                message = await _runner.ReceiveAsync(limit.Token);
+                item = await _runner.ReceiveAsync(limit.Token);
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
                 throw Fail(line, $"nothing more came in {Limit.TotalSeconds} s; {problem()}");
             }
 
-            Take(line, message ?? throw Fail(line, $"the runner closed the connection; {problem()}"));
+            Take(line, item ?? throw Fail(line, $"the runner closed the connection; {problem()}"));
         }
     }
 
-    private void Take(TranscriptLine line, JsonObject message)
+    private void Take(TranscriptLine line, WireItem item)
     {
-        if (_schema.Check("runner", message) is { } wrong)
+        if (_streams.Check(item) is { } broken)
+        {
+            throw Fail(line, broken);
+        }
+
+        if (item.Kind == FrameKind.Part)
+        {
+            return;
+        }
+
+        var actual = item.ToJson();
+        var message = actual["message"]?.AsObject();
+        if (message is not null && _schema.Check("runner", message) is { } wrong)
         {
             throw Fail(line, $"the runner's message is not as the schema says: {wrong}");
         }
 
-        if (message["method"]?.GetValue<string>() == "log")
+        if (message?["method"]?.GetValue<string>() == "log")
         {
             _log.Add(message["params"]!);
             return;
@@ -175,7 +193,7 @@ internal sealed class Conversation : IAsyncDisposable
         var differences = new List<string>();
         foreach (var expected in _expected)
         {
-            if (_pattern.Compare(expected.Content["message"], message) is not { } difference)
+            if (_pattern.Compare(WireItem.PatternOf(expected.Content), actual) is not { } difference)
             {
                 _expected.Remove(expected);
                 return;
@@ -184,11 +202,11 @@ internal sealed class Conversation : IAsyncDisposable
             differences.Add($"  {expected.Place}: {difference}");
         }
 
-        if (!_maybe.Exists(maybe => _pattern.Compare(maybe, message) is null))
+        if (message is null || !_maybe.Exists(maybe => _pattern.Compare(maybe, message) is null))
         {
             throw Fail(
                 line,
-                $"the runner sent {message.ToJsonString()}, which is none of what is expected here:\n{string.Join('\n', differences)}");
+                $"the runner sent {actual.ToJsonString()}, which is none of what is expected here:\n{string.Join('\n', differences)}");
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class RunnerChild : IAsyncDisposable
     private readonly Task _reading;
     private readonly Task<int>? _reportedExit;
     private readonly StringBuilder _output;
-    private readonly Channel<string> _lines = Channel.CreateBounded<string>(MaxWaiting);
+    private readonly Channel<WireItem> _received = Channel.CreateBounded<WireItem>(MaxWaiting);
 
     private RunnerChild(Process process, Socket socket, StringBuilder output, Task<int>? reportedExit)
     {
@@ -114,14 +114,12 @@ internal sealed class RunnerChild : IAsyncDisposable
         }
     }
 
-    public async Task SendAsync(JsonNode message, CancellationToken cancellationToken) =>
-        await _stream.WriteAsync(Encoding.UTF8.GetBytes(message.ToJsonString() + "\n"), cancellationToken);
+    public async Task SendAsync(WireItem item, CancellationToken cancellationToken) =>
+        await _stream.WriteAsync(item.Encode(), cancellationToken);
 
-    /// <summary>The runner's next message, or null when it has closed the connection.</summary>
-    public async Task<JsonObject?> ReceiveAsync(CancellationToken cancellationToken) =>
-        await _lines.Reader.WaitToReadAsync(cancellationToken) && _lines.Reader.TryRead(out var line)
-            ? JsonNode.Parse(line)?.AsObject() ?? throw new FormatException("the runner sent null")
-            : null;
+    /// <summary>The runner's next line or frame, or null when it has closed the connection.</summary>
+    public async Task<WireItem?> ReceiveAsync(CancellationToken cancellationToken) =>
+        await _received.Reader.WaitToReadAsync(cancellationToken) && _received.Reader.TryRead(out var item) ? item : null;
 
     public void Close() => _stream.Dispose();
 
@@ -153,10 +151,10 @@ internal sealed class RunnerChild : IAsyncDisposable
     {
         try
         {
-            using var reader = new StreamReader(_stream, new UTF8Encoding(false, throwOnInvalidBytes: true), false, 65536, leaveOpen: true);
-            while (await reader.ReadLineAsync() is { } line)
+            var reader = new BufferedStream(_stream, 65536); // Not disposed, because that would close the socket.
+            while (await WireItem.ReadAsync(reader) is { } item)
             {
-                await _lines.Writer.WriteAsync(line);
+                await _received.Writer.WriteAsync(item);
             }
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
@@ -165,7 +163,7 @@ internal sealed class RunnerChild : IAsyncDisposable
         }
         finally
         {
-            _lines.Writer.TryComplete();
+            _received.Writer.TryComplete();
         }
     }
 }

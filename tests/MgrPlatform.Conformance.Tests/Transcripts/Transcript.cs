@@ -6,7 +6,7 @@ namespace MgrPlatform.Conformance.Tests.Transcripts;
 /// <summary>One conversation of plugin-sdk/protocol/transcripts, with its included parts put in their place.</summary>
 internal sealed record Transcript(string Name, string Plugin, ImmutableArray<string> Languages, ImmutableArray<TranscriptLine> Lines)
 {
-    public bool NeedsServers { get; private init; }
+    public bool NeedsNode { get; private init; }
 
     public static string Folder => Path.Combine(Repository.Root, "plugin-sdk", "protocol", "transcripts");
 
@@ -21,7 +21,7 @@ internal sealed record Transcript(string Name, string Plugin, ImmutableArray<str
             name,
             title["plugin"]?.GetValue<string>() ?? "conformance",
             [.. title["languages"]?.AsArray().Select(language => language!.GetValue<string>()) ?? []],
-            [.. Flatten(file, skip: 1)]) { NeedsServers = title["needs_servers"] is not null };
+            [.. Flatten(file, skip: 1)]) { NeedsNode = title["needs_node"] is not null };
     }
 
     private static IEnumerable<TranscriptLine> Flatten(string file, int skip) =>
