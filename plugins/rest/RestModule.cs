@@ -87,6 +87,14 @@ public sealed partial class RestModule : ServerModule
         SeeAlso = ["enable_auth"])]
     public string AllowedHosts { get; private set; } = "";
 
+    /// <summary>The web pages that may call a module's routes.</summary>
+    [ModuleOption(Description = "Web pages that may call a module's routes, as MODULE=https://HOST[:PORT], separated by commas")]
+    public string AllowedOrigins { get; private set; } = "";
+
+    private AllowedOrigins Origins => field is { } parsed && parsed.Option == AllowedOrigins ? parsed : field = new(AllowedOrigins);
+
+    private IEnumerable<string> OptionProblems => Names().Problems.Concat(Origins.Problems);
+
     private HistoryRecorder History => field ??= new HistoryRecorder(Host);
 
     /// <inheritdoc/>
@@ -187,20 +195,19 @@ public sealed partial class RestModule : ServerModule
     {
         _problem = "";
         await KeepPortAsync(settings, port, cancellationToken);
-        await Host.Health.SetAsync([.. AuthCheck(address), .. NamesCheck()], cancellationToken);
+        await Host.Health.SetAsync([.. AuthCheck(address), .. OptionsCheck()], cancellationToken);
         await AnnounceAsync(settings.Uri(port), cancellationToken);
         Log.LogInformation("Listening on {Uri}", settings.Uri(port));
     }
 
     private async Task AnnounceAsync(Uri own, CancellationToken cancellationToken)
     {
-        var names = Names();
-        foreach (var problem in names.Problems)
+        foreach (var problem in OptionProblems)
         {
             Log.LogWarning("{Problem}", problem);
         }
 
-        var uri = names.PublicUrl ?? own;
+        var uri = Names().PublicUrl ?? own;
         await Host.SetServiceUriAsync("console", new Uri(uri, ConsoleFiles.Root), cancellationToken);
         await Host.SetUriAsync(uri, cancellationToken);
     }
@@ -228,7 +235,7 @@ public sealed partial class RestModule : ServerModule
             }
 
             await FollowAuthOptionAsync(cancellationToken);
-            await Host.Health.SetAsync([.. AuthCheck(address), .. NamesCheck()], cancellationToken);
+            await Host.Health.SetAsync([.. AuthCheck(address), .. OptionsCheck()], cancellationToken);
             await AnnounceAsync(settings.Uri(port), cancellationToken);
         }
     }
@@ -242,8 +249,8 @@ public sealed partial class RestModule : ServerModule
         }
     }
 
-    private IEnumerable<ModuleHealthCheck> NamesCheck() =>
-        Names().Problems is [var first, ..] ? [new ModuleHealthCheck("REST_OPTION_IGNORED", first)] : [];
+    private IEnumerable<ModuleHealthCheck> OptionsCheck() =>
+        OptionProblems.Take(1).Select(static first => new ModuleHealthCheck("REST_OPTION_IGNORED", first));
 
     private IEnumerable<ModuleHealthCheck> AuthCheck(IPAddress address) =>
         Auth.IsEnabled || IPAddress.IsLoopback(address)
@@ -262,8 +269,8 @@ public sealed partial class RestModule : ServerModule
             .. OsdRoutes.Of(shared), .. OsdConfigRoutes.Of(shared),
             .. ClusterRoutes.Of(cluster), .. CommandRoutes.Of(catalog, Host), .. EventRoutes.Of(_events, Host.Time, draining),
             .. ClusterCommandRoutes.Of(catalog, Host), .. OverviewRoutes.Of(cluster, _status, History, Host.Time),
-            .. ModuleRoutes.Of(cluster, History, Host.Time), .. new RouteProxy(Host).Routes, AssessmentRoute.Of(Host),
-            ModuleDocumentRoute.Of(cluster),
+            .. ModuleRoutes.Of(cluster, History, Host.Time), .. new RouteProxy(Host, draining).Routes,
+            AssessmentRoute.Of(Host), ModuleDocumentRoute.Of(cluster),
         ];
         routes.Add(new RestRoute("GET", RouteScope.Root + "/openapi.json", "This document", async context =>
         {
@@ -290,7 +297,7 @@ public sealed partial class RestModule : ServerModule
         var failures = new FailureLimiter(Host.Time, Log);
         var cli = (await ModuleFeatures.ReadAsync(new ClusterView(Host), cancellationToken)).PublicCli;
         string KnownHosts() => string.Join(',', [settings.Host, AllowedHosts, .. Names().Service]);
-        var gatekeeper = new Gatekeeper(Keys, failures, () => Auth.IsEnabled, KnownHosts) { Cli = cli };
+        var gatekeeper = new Gatekeeper(Keys, failures, () => Auth.IsEnabled, KnownHosts) { Cli = cli, Origins = () => Origins };
         var console = new ConsoleFiles(Path.Combine(Host.Identity.PluginPath, "console"));
         var began = Host.Time.GetTimestamp();
         var ports = new PortChoice(settings, Host.Store.Get(PortKey));

@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using MgrPlatform.PluginSdk.Runner;
 
 namespace MgrPlatform.PluginSdk.Tests;
@@ -50,8 +52,8 @@ public sealed class UnloadTests
             await AskAsync(instance, "command", """{"cmd": {"prefix": "osd count"}}""");
             await AskAsync(instance, "remote", """{"method": "echo", "args": [{"a": 1}, 2], "kwargs": {}}""");
             await AskAsync(instance, "schedule", """{"name": "keep", "due": 1, "trigger": "timer"}""");
-            var routed = await AskAsync(instance, "route", """{"method": "POST", "route": "/kept", "body": "[{\"name\": \"a\"}]"}""");
-            Assert.Equal("""[{"name":"a"},{"name":"stored"}]""", routed["json"]!.ToJsonString());
+            var routed = await RouteAsync(instance, "POST", "/kept", """[{"name": "a"}]""");
+            Assert.Equal("""[{"name":"a"},{"name":"stored"}]""", routed.Body);
             await AskAsync(instance, "notify", """{"type": "osd_map", "id": "", "version": 1}""");
             instance.HandleNotification("options", JsonElement.Parse("""{"set": {"place": "moon"}, "removed": []}"""));
             await AskAsync(instance, "command", """{"cmd": {"prefix": "when changed"}}""");
@@ -62,17 +64,17 @@ public sealed class UnloadTests
         await using (var instance = ModuleInstance.Create(withServices, channel, TimeProvider.System))
         {
             await AskAsync(instance, "initialize", """{"module": "shop"}""");
-            var created = await AskAsync(instance, "route", """{"method": "POST", "route": "/orders", "body": "{\"lines\": []}"}""");
+            var created = await RouteAsync(instance, "POST", "/orders", """{"lines": []}""");
             var listed = await AskAsync(instance, "command", """{"cmd": {"prefix": "lines", "count": 2}}""");
-            Assert.Equal((201, 0), ((int)created["status"]!, (int)listed["retval"]!));
+            Assert.Equal((201, 0), (created.Status, (int)listed["retval"]!));
         }
 
         foreach (var module in new[] { typeof(MinimalApiTests.Quotas), typeof(ServiceTests.Configured) })
         {
             await using var instance = ModuleInstance.Create(code.Assembly.GetType(module.FullName!)!, channel, TimeProvider.System);
             await AskAsync(instance, "initialize", """{"module": "a"}""");
-            var bound = await AskAsync(instance, "route", """{"method": "PUT", "route": "/quota", "body": "{\"maxBytes\": 1}"}""");
-            Assert.Equal(200, (int)bound["status"]!);
+            var bound = await RouteAsync(instance, "PUT", "/quota", """{"maxBytes": 1}""");
+            Assert.Equal(200, bound.Status);
         }
 
         return code.Unload();
@@ -82,6 +84,14 @@ public sealed class UnloadTests
     {
         var limit = TimeSpan.FromSeconds(30);
         return (await instance.HandleAsync(method, JsonElement.Parse(parameters), CancellationToken.None).AsTask().WaitAsync(limit))!;
+    }
+
+    private static async Task<(int Status, string Body)> RouteAsync(ModuleInstance instance, string method, string route, string body)
+    {
+        var bodies = new RouteBodies(new MessageBody { Bytes = Encoding.UTF8.GetBytes(body) });
+        var parameters = JsonElement.Parse($$"""{"method": "{{method}}", "route": "{{route}}"}""");
+        var result = await instance.HandleAsync("route", parameters, bodies, CancellationToken.None);
+        return ((int)result!["status"]!, Encoding.UTF8.GetString(bodies.Response!.Bytes.Span));
     }
 
     private sealed class Channel : IHostChannel

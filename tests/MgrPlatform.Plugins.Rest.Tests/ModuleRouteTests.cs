@@ -63,7 +63,7 @@ public sealed class ModuleRouteTests
         string[] refused =
         [
             "set-cookie", "refresh", "link", "clear-site-data", "access-control-allow-origin", "service-worker-allowed", "alt-svc",
-            "www-authenticate", "content-encoding", "strict-transport-security",
+            "www-authenticate", "transfer-encoding", "strict-transport-security",
         ];
         string[] replaced = ["content-security-policy", "x-content-type-options", "cache-control", "content-length"];
         await using var rest = await StartAsync(_ => Result(200, "<b>", [.. refused.Concat(replaced).Select(static name => (name, "1"))]));
@@ -150,12 +150,11 @@ public sealed class ModuleRouteTests
     }
 
     [Fact]
-    public async Task A_path_with_dot_segments_or_a_large_body_is_refused()
+    public async Task A_path_with_dot_segments_is_refused()
     {
         await using var rest = await StartAsync(static _ => Result(200), isOpen: true);
 
         Assert.Contains(" 400 ", await SendRawAsync("GET /api/v2/module/x/../flaps/routes/reset HTTP/1.0\r\n"), StringComparison.Ordinal);
-        Assert.Contains(" 413 ", await SendRawAsync($"PUT {Root}/a HTTP/1.0\r\nContent-Length: 1048577\r\n"), StringComparison.Ordinal);
         Assert.Empty(_calls);
 
         async Task<string?> SendRawAsync(string head)
@@ -181,9 +180,6 @@ public sealed class ModuleRouteTests
             var head = $"PUT {Root}/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99999\r\nExpect: 100-continue\r\n\r\n";
             await unfinished[i].Client.SendAsync(Encoding.ASCII.GetBytes(head), Token);
             await unfinished[i].Client.ReceiveAsync(new byte[100], Token);
-
-            // After five seconds, the server ends a request whose body has averaged less than 240 bytes per second.
-            await unfinished[i].Client.SendAsync(new byte[30_000], Token);
         }
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await RestFixture.StatusAsync(rest.Client, $"{Root}/a"));

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Sockets;
@@ -5,14 +6,15 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.PluginSdk.Runner;
 
 /// <summary>
-/// JSON-RPC lines over one socket. Reading has a thread of its own, blocking: it must see the end of the connection
+/// JSON-RPC lines and frames over one socket. Reading has a thread of its own, blocking: it must see the end of the connection
 /// even when the module holds every pool thread, and it is the shortest way from the host to us.
 /// </summary>
-internal sealed class Connection : IHostChannel, IInPlaceChannel, IDescriptorSource, IDisposable
+internal sealed class Connection : IHostChannel, IBodyChannel, IDescriptorSource, IDisposable
 {
     private const int DefaultMessageBytes = 16 * 1024 * 1024;
     private static readonly TimeSpan CallLimit = TimeSpan.FromMinutes(10); // The host's own deadlines are far shorter.
@@ -22,6 +24,7 @@ internal sealed class Connection : IHostChannel, IInPlaceChannel, IDescriptorSou
     private readonly ConcurrentDictionary<long, PendingCall> _calls = new();
     private readonly SocketReceiver _receiver;
     private readonly LineReader _lines;
+    private readonly StreamTable _streams;
     private long _lastId;
 
     public Connection(Socket socket)
@@ -30,7 +33,11 @@ internal sealed class Connection : IHostChannel, IInPlaceChannel, IDescriptorSou
         _outgoing = new SendQueue(socket);
         _receiver = new SocketReceiver(socket);
         _lines = new LineReader(_receiver, DefaultMessageBytes);
+        _streams = new StreamTable(frame => _outgoing.Send(frame), isHost: false);
     }
+
+    /// <summary>Takes a request of the host. Its body is null unless it came in a frame.</summary>
+    public delegate void RequestHandler(long id, string method, JsonElement parameters, MessageBody? body);
 
     /// <summary>Longest message in either direction.</summary>
     public int MessageBytes
@@ -42,12 +49,12 @@ internal sealed class Connection : IHostChannel, IInPlaceChannel, IDescriptorSou
     /// <summary>Where a value goes that is too large for a line. Null if the host takes no files.</summary>
     public string? MessageFolder { get; set; }
 
-    public ValueTask<JsonElement> CallAsync(string method, JsonObject parameters, CancellationToken cancellationToken) =>
-        AwaitAsync<JsonElement>(method, parameters, new PendingCall(read: null), cancellationToken);
+    public async ValueTask<JsonElement> CallAsync(string method, JsonObject parameters, CancellationToken cancellationToken) =>
+        (await AwaitAsync(method, parameters, body: null, cancellationToken).ConfigureAwait(false)).Result;
 
-    public ValueTask<T> CallAsync<T>(
-        string method, JsonObject parameters, Func<JsonElement, T> read, CancellationToken cancellationToken) =>
-        AwaitAsync<T>(method, parameters, new PendingCall(result => read(result)), cancellationToken);
+    public ValueTask<(JsonElement Result, MessageBody Body)> CallAsync(
+        string method, JsonObject parameters, MessageBody body, CancellationToken cancellationToken) =>
+        AwaitAsync(method, parameters, body, cancellationToken);
 
     public void Notify(string method, JsonObject parameters)
     {
@@ -63,9 +70,27 @@ internal sealed class Connection : IHostChannel, IInPlaceChannel, IDescriptorSou
 
     public SafeHandle? TakeDescriptor() => _receiver.TakeDescriptor();
 
-    /// <summary>See <see cref="SendQueue.Send"/> for <paramref name="mayWait"/>.</summary>
     /// <exception cref="ModuleCallException">It is too large for a line, and cannot be written to a file.</exception>
-    public void Reply(Message result, bool mayWait = false) => Send(result, "the response", mayWait);
+    public void Reply(Message result) => Send(result, "the response");
+
+    /// <summary>Responds to a request for a route. See <see cref="SendQueue.Send"/> for <paramref name="mayWait"/>.</summary>
+    /// <exception cref="ModuleCallException">The body is too large for a frame, and cannot be written to a file.</exception>
+    public void Reply(long id, JsonObject result, MessageBody body, bool mayWait)
+    {
+        if (body.Bytes.Length > MessageBody.MaxWholeBytes && MessageFolder is { } folder)
+        {
+            try
+            {
+                (result["body_file"], body) = (MessageFiles.Write(folder, body.Bytes.Span), MessageBody.Empty);
+            }
+            catch (ModuleCallException) when (body.Bytes.Length < MessageBytes)
+            {
+                // A full disk must not fail a response that fits in a frame.
+            }
+        }
+
+        SendFrame(Message.Result(id, result), body, "the response", mayWait);
+    }
 
     public void Fail(long? id, int code, string message, JsonObject? data) => _outgoing.Send(Message.Error(id, code, message, data).Line);
 
@@ -74,29 +99,25 @@ internal sealed class Connection : IHostChannel, IInPlaceChannel, IDescriptorSou
     /// <summary>Reads until the connection ends. Answers go to their callers, all else to the handlers, in order, on this thread.</summary>
     /// <param name="onRequest">Gets id, method and params; must only hand over.</param>
     /// <param name="onNotification">Gets method and params; must only hand over.</param>
-    public void Read(Action<long, string, JsonElement> onRequest, Action<string, JsonElement> onNotification)
+    public void Read(RequestHandler onRequest, Action<string, JsonElement> onNotification)
     {
-        while (_lines.TryRead(out var line))
+        try
         {
-            using var document = Message.Parse(line);
-            if (document is null)
+            while (_lines.TryRead(out var content, out var frame))
             {
-                Refuse(line.Span);
-                continue;
+                if (frame is { Kind: not FrameKind.Message } header)
+                {
+                    _streams.Handle(header, new ReadOnlySequence<byte>(content));
+                }
+                else
+                {
+                    TakeMessage(content, frame, onRequest, onNotification);
+                }
             }
-
-            var message = document.RootElement;
-            var id = message.TryGetProperty("id", out var idElement) && idElement.ValueKind == JsonValueKind.Number
-                ? idElement.GetInt64()
-                : (long?)null;
-            if (Replies.Text(message, "method") is { } method)
-            {
-                TakeCall(id, method, message, onRequest, onNotification);
-            }
-            else if (id is { } replied)
-            {
-                TakeResponse(replied, message);
-            }
+        }
+        finally
+        {
+            _streams.Close("the connection to the manager has ended");
         }
     }
 
@@ -115,19 +136,31 @@ internal sealed class Connection : IHostChannel, IInPlaceChannel, IDescriptorSou
 
     public void Dispose() => _socket.Dispose();
 
-    private async ValueTask<T> AwaitAsync<T>(string method, JsonObject parameters, PendingCall reply, CancellationToken cancellationToken)
+    private async ValueTask<(JsonElement Result, MessageBody Body)> AwaitAsync(
+        string method, JsonObject parameters, MessageBody? body, CancellationToken cancellationToken)
     {
         var id = Interlocked.Increment(ref _lastId);
-        _calls[id] = reply;
+        var reply = _calls[id] = new PendingCall();
         try
         {
-            Send(Message.Request(id, method, parameters), method, mayWait: method == "call_route");
+            if (body is null)
+            {
+                Send(Message.Request(id, method, parameters), method);
+            }
+            else
+            {
+                SendFrame(Message.Request(id, method, parameters), body, method, mayWait: true);
+            }
 
             // The host applies the called module's own deadline to the first two, and Ceph's modules have none. A transaction waits for
             // the earlier ones, each of which has a timeout.
             var isUnlimited = Debugger.IsAttached || method is "remote" or "call_route" or "begin_transaction";
             var limit = isUnlimited ? Timeout.InfiniteTimeSpan : CallLimit;
-            return (T)(await reply.Task.WaitAsync(limit, cancellationToken).ConfigureAwait(false))!;
+            return await reply.Task.WaitAsync(limit, cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!reply.TrySetCanceled(cancellationToken))
+        {
+            return await reply.Task.ConfigureAwait(false); // The result has just arrived, and its stream must not be lost.
         }
         catch (TimeoutException)
         {
@@ -140,22 +173,69 @@ internal sealed class Connection : IHostChannel, IInPlaceChannel, IDescriptorSou
         }
     }
 
-    private void Send(Message message, string subject, bool mayWait = false)
+    private void Send(Message message, string subject)
     {
         if (message.Length <= MessageBytes)
         {
-            _outgoing.Send(message.Line, mayWait);
+            _outgoing.Send(message.Line);
             return;
         }
 
-        var folder = MessageFolder
-            ?? throw new ModuleCallException(-7, $"{subject}: the message is larger than {MessageBytes} bytes, which is the limit");
+        var folder = MessageFolder ?? throw TooLarge(subject);
         _outgoing.Send(message.ToFileLine(MessageFiles.Write(folder, message.Value)));
     }
 
+    private void SendFrame(Message message, MessageBody body, string subject, bool mayWait)
+    {
+        using var head = message.Line;
+        void Queue(uint stream) => _outgoing.Send(
+            (long)FrameHeader.Bytes + head.Length + body.Bytes.Length <= MessageBytes
+                ? FrameHeader.Create(FrameKind.Message, stream, head.Written.Span, body.Bytes.Span)
+                : throw TooLarge(subject),
+            mayWait);
+        if (body.Pipe is { } pipe)
+        {
+            _streams.Send(pipe, Queue);
+        }
+        else
+        {
+            Queue(0);
+        }
+    }
+
+    private ModuleCallException TooLarge(string subject) =>
+        new(-7, $"{subject}: the message is larger than {MessageBytes} bytes, which is the limit");
+
+    private void TakeMessage(
+        ReadOnlyMemory<byte> content, FrameHeader? frame, RequestHandler onRequest, Action<string, JsonElement> onNotification)
+    {
+        var line = content[..(frame?.HeadLength ?? content.Length)];
+        using var document = Message.Parse(line);
+        var method = document is null ? null : Replies.Text(document.RootElement, "method");
+        var body = frame is { } header ? _streams.Accept(header, new(content[line.Length..]), isResponse: method is null) : null;
+        if (document?.RootElement is not { } message)
+        {
+            body?.Dispose();
+            Refuse(line.Span);
+            return;
+        }
+
+        var id = message.TryGetProperty("id", out var idElement) && idElement.ValueKind == JsonValueKind.Number
+            ? idElement.GetInt64()
+            : (long?)null;
+        if (method is not null)
+        {
+            TakeCall(id, method, message, body, onRequest, onNotification);
+        }
+        else if (id is { } replied)
+        {
+            TakeResponse(replied, message, body ?? MessageBody.Empty);
+        }
+    }
+
     private void TakeCall(
-        long? id, string method, JsonElement message,
-        Action<long, string, JsonElement> onRequest, Action<string, JsonElement> onNotification)
+        long? id, string method, JsonElement message, MessageBody? body, RequestHandler onRequest,
+        Action<string, JsonElement> onNotification)
     {
         JsonElement parameters;
         try
@@ -171,7 +251,7 @@ internal sealed class Connection : IHostChannel, IInPlaceChannel, IDescriptorSou
 
         if (id is { } request)
         {
-            onRequest(request, method, parameters);
+            onRequest(request, method, parameters, body);
         }
         else
         {
@@ -179,20 +259,20 @@ internal sealed class Connection : IHostChannel, IInPlaceChannel, IDescriptorSou
         }
     }
 
-    private void TakeResponse(long id, JsonElement message)
+    private void TakeResponse(long id, JsonElement message, MessageBody body)
     {
         _calls.TryRemove(id, out var waiting);
         try
         {
             // The file of a cancelled call is read too, so that the host deletes it.
-            var result = ReadValue(message, "result", "result_file", outlivesLine: waiting is { KeepsResult: true });
+            var result = ReadValue(message, "result", "result_file", outlivesLine: waiting is not null);
             if (ReadError(message) is { } error)
             {
                 waiting?.TrySetException(error);
             }
-            else
+            else if (waiting?.TrySetResult((result, body)) != true)
             {
-                waiting?.Complete(result);
+                body.Dispose();
             }
         }
         catch (ModuleCallException unreadable)

@@ -1,8 +1,9 @@
 using System.Net.Sockets;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.PluginSdk.Runner;
 
-/// <summary>Cuts a socket's bytes into lines of bounded length. One thread.</summary>
+/// <summary>Cuts a socket's bytes into lines and frames of bounded length. One thread.</summary>
 internal sealed class LineReader(SocketReceiver socket, int maxLength)
 {
     private const int StartSize = 16 * 1024;
@@ -15,13 +16,24 @@ internal sealed class LineReader(SocketReceiver socket, int maxLength)
 
     public int MaxLength { get; set; } = maxLength;
 
-    /// <summary>The next line without its end; valid until the next call. False when the connection has ended.</summary>
-    /// <exception cref="InvalidDataException">A line is longer than allowed.</exception>
-    public bool TryRead(out ReadOnlyMemory<byte> line)
+    /// <summary>The next line without its end, or the next frame without its header. It is valid until the next call.</summary>
+    /// <returns>False when the connection has ended.</returns>
+    /// <exception cref="InvalidDataException">A line is longer than allowed, or a frame is invalid.</exception>
+    public bool TryRead(out ReadOnlyMemory<byte> line, out FrameHeader? frame)
     {
         while (true)
         {
-            var newline = _buffer.AsSpan(_scanned, _end - _scanned).IndexOf((byte)'\n');
+            var unread = _buffer.AsMemory(_start.._end);
+            var isFrame = unread.Span is [FrameHeader.Marker, ..];
+            frame = isFrame && unread.Length >= FrameHeader.Bytes ? FrameHeader.Read(unread.Span, MaxLength) : null;
+            if (frame?.Length is { } length && length <= unread.Length)
+            {
+                line = unread[FrameHeader.Bytes..length];
+                _start = _scanned = _start + length;
+                return true;
+            }
+
+            var newline = isFrame ? -1 : _buffer.AsSpan(_scanned, _end - _scanned).IndexOf((byte)'\n');
             if (newline >= 0)
             {
                 var end = _scanned + newline;

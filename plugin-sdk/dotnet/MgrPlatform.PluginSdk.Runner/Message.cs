@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.PluginSdk.Runner;
 
@@ -108,10 +108,6 @@ internal readonly record struct Message(LineBuffer Line, int ValueStart)
                     var segment = text.AsSpan(start, Math.Min(SegmentLength, text.Length - start));
                     writer.WriteStringValueSegment(segment, isFinalSegment: start + segment.Length == text.Length);
                 }
-            }
-            else if (Base64Json.Find(member) is { } bytes)
-            {
-                writer.WriteBase64StringValue(bytes);
             }
             else
             {

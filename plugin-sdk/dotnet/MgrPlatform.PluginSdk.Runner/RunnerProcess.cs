@@ -7,6 +7,7 @@ using System.Runtime.Loader;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using MgrPlatform.PluginSdk.Runner.Profiling;
 
 namespace MgrPlatform.PluginSdk.Runner;
@@ -134,6 +135,7 @@ internal sealed partial class RunnerProcess : IDisposable
                     ["module"] = _settings.Module,
                     ["pid"] = Environment.ProcessId,
                     ["message_files"] = true,
+                    ["frames"] = true,
                 },
                 CancellationToken.None).ConfigureAwait(false);
             return true;
@@ -188,7 +190,7 @@ internal sealed partial class RunnerProcess : IDisposable
         }
     }
 
-    private void OnRequest(long id, string method, JsonElement parameters)
+    private void OnRequest(long id, string method, JsonElement parameters, MessageBody? body)
     {
         if (method == "profile")
         {
@@ -199,13 +201,14 @@ internal sealed partial class RunnerProcess : IDisposable
         var cancellation = new CancellationTokenSource();
         _running[id] = cancellation;
         ThreadPool.QueueUserWorkItem(
-            static request => _ = request.Runner.ReplyAsync(request.Id, request.Method, request.Parameters, request.Cancellation),
-            (Runner: this, Id: id, Method: method, Parameters: parameters, Cancellation: cancellation),
+            static request => _ = request.Runner.ReplyAsync(request.Id, request.Method, request.Parameters, request.Body, request.Cancel),
+            (Runner: this, Id: id, Method: method, Parameters: parameters, Body: body, Cancel: cancellation),
             preferLocal: false);
     }
 
-    private async Task ReplyAsync(long id, string method, JsonElement parameters, CancellationTokenSource cancellation)
+    private async Task ReplyAsync(long id, string method, JsonElement parameters, MessageBody? body, CancellationTokenSource cancellation)
     {
+        var bodies = body is null ? null : new RouteBodies(body);
         try
         {
             using var scope = EnterTypeScope();
@@ -213,17 +216,25 @@ internal sealed partial class RunnerProcess : IDisposable
             var result = method switch
             {
                 "initialize" => await InitializeAsync(parameters, cancellation.Token).ConfigureAwait(false),
-                "command" or "route" => await InSlotAsync(method, parameters, cancellation.Token).ConfigureAwait(false),
+                "command" => await InSlotAsync(method, parameters, bodies, cancellation.Token).ConfigureAwait(false),
+
+                // A route that takes a stream has no deadline, and needs no slot.
+                "route" when parameters.TryGetProperty("deadline_ms", out _) =>
+                    await InSlotAsync(method, parameters, bodies, cancellation.Token).ConfigureAwait(false),
                 "shutdown" => await ShutdownAsync(parameters, cancellation.Token).ConfigureAwait(false),
-                _ => await Instance().HandleAsync(method, parameters, cancellation.Token).ConfigureAwait(false),
+                _ => await Instance().HandleAsync(method, parameters, bodies, cancellation.Token).ConfigureAwait(false),
             };
             if (result is null)
             {
                 _connection.Fail(id, -32601, $"this runner has no method '{method}'", null);
             }
+            else if (bodies?.Response is { } response)
+            {
+                _connection.Reply(id, result, response, mayWait: Stopwatch.GetElapsedTime(began) < FastRoute);
+            }
             else
             {
-                _connection.Reply(Message.Result(id, result), mayWait: method == "route" && Stopwatch.GetElapsedTime(began) < FastRoute);
+                _connection.Reply(Message.Result(id, result));
             }
         }
         catch (ModuleCallException error)
@@ -319,7 +330,8 @@ internal sealed partial class RunnerProcess : IDisposable
     }
 
     /// <summary>Commands and routes share the module's concurrency limit.</summary>
-    private async ValueTask<JsonObject?> InSlotAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
+    private async ValueTask<JsonObject?> InSlotAsync(
+        string method, JsonElement parameters, RouteBodies? bodies, CancellationToken cancellationToken)
     {
         if (Interlocked.Increment(ref _waitingCommands) > MaxWaitingCommands)
         {
@@ -350,7 +362,7 @@ internal sealed partial class RunnerProcess : IDisposable
 
         try
         {
-            return await Instance().HandleAsync(method, parameters, cancellationToken).ConfigureAwait(false);
+            return await Instance().HandleAsync(method, parameters, bodies, cancellationToken).ConfigureAwait(false);
         }
         finally
         {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net.Sockets;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.PluginSdk.Runner;
 

@@ -257,7 +257,7 @@ public sealed class ModuleHost
     /// <summary>Calls an HTTP route of a module, as <c>rest</c> does. Needs the capability <c>call_routes</c>.</summary>
     /// <param name="call">The request.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The handler's response, whatever its status code.</returns>
+    /// <returns>The handler's response of up to 64 MiB, whatever its status code.</returns>
     /// <exception cref="ModuleCallException">
     /// There is no such module or path (-2), the method is wrong (-95), the route needs write permission (-13), the module is not
     /// running or its queue is full (-11), the handler timed out (-110) or it failed (-5).
@@ -266,9 +266,21 @@ public sealed class ModuleHost
     {
         ArgumentNullException.ThrowIfNull(call);
         var parameters = CallTrigger.AddTransactionsTo(RouteJson.Of(call));
-        return _channel is IInPlaceChannel channel
-            ? await channel.CallAsync("call_route", parameters, RouteJson.Result, cancellationToken).ConfigureAwait(false)
-            : RouteJson.Result(await _channel.CallAsync("call_route", parameters, cancellationToken).ConfigureAwait(false));
+        parameters["body_base64"] = Convert.ToBase64String(call.Body.Span);
+        return RouteJson.Result(await _channel.CallAsync("call_route", parameters, cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <summary>Like <see cref="CallRouteAsync"/>, but for bodies of any size, and for event streams.</summary>
+    /// <param name="call">The request.</param>
+    /// <param name="body">A stream to send instead of the request's body, or null. It is read only once the request is allowed.</param>
+    /// <param name="length">The length of that stream, if it is known.</param>
+    /// <param name="cancellationToken">Ends the wait for the status and the headers.</param>
+    /// <returns>The handler's response, which must be disposed.</returns>
+    /// <exception cref="ModuleCallException">As for <see cref="CallRouteAsync"/>.</exception>
+    public ValueTask<RouteCallResponse> OpenRouteAsync(RouteCall call, Stream? body, long? length, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(call);
+        return RouteCallResponse.OpenAsync((Hosting.Frames.IBodyChannel)_channel, call, body, length, cancellationToken);
     }
 
     /// <summary>

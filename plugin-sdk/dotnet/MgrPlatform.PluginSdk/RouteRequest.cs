@@ -1,7 +1,7 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using MgrPlatform.PluginSdk.Hosting.Requests;
 
 namespace MgrPlatform.PluginSdk;
@@ -9,11 +9,16 @@ namespace MgrPlatform.PluginSdk;
 /// <summary>The HTTP request that a route is handling. A route's method can take it as a parameter.</summary>
 public sealed class RouteRequest
 {
+    /// <summary>EMEDIUMTYPE, which becomes status 415.</summary>
+    internal const int WrongMediumType = 124;
+
+    private readonly MessageBody _body;
+    private readonly bool _isStreamed;
     private readonly ConfiguredJson? _json;
 
-    internal RouteRequest(JsonElement message, ConfiguredJson? json)
+    internal RouteRequest(JsonElement message, MessageBody body, bool isStreamed, ConfiguredJson? json)
     {
-        _json = json;
+        (_body, _isStreamed, _json) = (body, isStreamed, json);
         Method = Replies.Text(message, "method") ?? "";
         Path = Replies.Text(message, "path") ?? "";
         Caller = Replies.Text(message, "caller") ?? "";
@@ -21,9 +26,6 @@ public sealed class RouteRequest
         Parameters = Replies.Pairs(message, "params").ToDictionary(StringComparer.Ordinal);
         Query = RouteJson.Query(message);
         Headers = RouteJson.Headers(message);
-        Body = Replies.Text(message, "body_base64") is { } encoded
-            ? Convert.FromBase64String(encoded)
-            : Encoding.UTF8.GetBytes(Replies.Text(message, "body") ?? "");
     }
 
     /// <summary>The HTTP method.</summary>
@@ -48,13 +50,29 @@ public sealed class RouteRequest
     public IReadOnlyDictionary<string, string> Headers { get; }
 
     /// <summary>The body.</summary>
-    public ReadOnlyMemory<byte> Body { get; }
+    /// <exception cref="InvalidOperationException">The route has <see cref="ModuleRouteAttribute.MaxBodyBytes"/>.</exception>
+    public ReadOnlyMemory<byte> Body =>
+        _isStreamed ? throw new InvalidOperationException("a route with MaxBodyBytes must read its body from BodyStream") : _body.Bytes;
+
+    /// <summary>
+    /// The body as a stream, which is also the value of a <see cref="Stream"/> parameter. If the body is incomplete, a read throws an
+    /// <see cref="IOException"/>.
+    /// </summary>
+    public Stream BodyStream => field ??= _body.Open();
 
     /// <summary><see cref="Body"/> as UTF-8 text, without a byte order mark.</summary>
-    /// <exception cref="CommandException">The text is invalid. Unless it is caught, the status is 400.</exception>
-    public string Text => !Utf8.IsValid(Body.Span)
-        ? throw new CommandException(ErrorCode.Invalid, "the request's body is not UTF-8")
-        : new StreamReader(new MemoryStream(Body.ToArray())).ReadToEnd();
+    /// <exception cref="CommandException">
+    /// The text is invalid or only a range. Unless it is caught, the status is 400, or 415 for a body with a content encoding.
+    /// </exception>
+    public string Text => this switch
+    {
+        _ when RouteHeaderRules.IsEncoded(Headers.GetValueOrDefault("content-encoding")) =>
+            throw new CommandException(WrongMediumType, "this route does not accept a Content-Encoding; send the body without one"),
+        _ when Headers.ContainsKey("content-range") =>
+            throw new CommandException(ErrorCode.Invalid, "this route does not accept a Content-Range; send the whole body"),
+        _ when !Utf8.IsValid(Body.Span) => throw new CommandException(ErrorCode.Invalid, "the request's body is not UTF-8"),
+        _ => new StreamReader(new ReadOnlyMemoryStream(Body)).ReadToEnd(),
+    };
 
     /// <summary>
     /// Reads the body as JSON, like a parameter of that type, and applies the validation attributes.

@@ -2,7 +2,7 @@ namespace MgrPlatform.PluginSdk;
 
 /// <summary>A route's response with a status code or headers of its own.</summary>
 /// <param name="status">The status code, from 200 to 599.</param>
-/// <param name="body">An object (JSON), a string, a byte array, or null for no body.</param>
+/// <param name="body">An object (JSON), a string, a byte array, a <see cref="Stream"/>, or null for no body.</param>
 public sealed class RouteResponse(int status, object? body = null)
 {
     /// <summary>The status code.</summary>

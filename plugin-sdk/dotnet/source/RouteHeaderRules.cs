@@ -14,17 +14,25 @@ internal static partial class RouteHeaderRules
 
     private static readonly string[] Request =
     [
-        "accept", "accept-language", "content-type", "idempotency-key", "if-match", "if-modified-since", "if-none-match",
-        "if-unmodified-since", "range", "traceparent", "user-agent", "x-request-id",
+        "accept", "accept-language", "content-encoding", "content-range", "content-type", "idempotency-key", "if-match",
+        "if-modified-since", "if-none-match", "if-range", "if-unmodified-since", "last-event-id", "range", "traceparent", "user-agent",
+        "x-request-id",
     ];
 
     private static readonly string[] Response =
     [
-        "accept-ranges", "content-disposition", "content-language", "content-range", "content-type", "etag", "last-modified", "location",
-        "retry-after", "x-request-id",
+        "accept-ranges", "content-disposition", "content-encoding", "content-language", "content-range", "content-type", "etag",
+        "last-modified", "location", "retry-after", "vary", "x-request-id",
     ];
 
     public static bool ReachesModule(string name) => IsAllowed(Request, name.ToLowerInvariant());
+
+    /// <summary>Whether a body with this <c>Content-Encoding</c> differs from its plain form.</summary>
+    public static bool IsEncoded(string? encoding) =>
+        encoding?.Trim() is { Length: > 0 } name && !name.Equals("identity", StringComparison.OrdinalIgnoreCase);
+
+    public static bool IsEventStream(string? contentType) =>
+        contentType?.StartsWith("text/event-stream", StringComparison.OrdinalIgnoreCase) == true;
 
     /// <summary>The headers that the client gets, with lowercase names.</summary>
     /// <param name="returned">The headers of the module's response.</param>

@@ -26,14 +26,29 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
             $"missing or invalid API key; send 'Authorization: Bearer NAME:KEY', or the headers X-Username and X-Apikey. {advice}");
     }
 
-    public void Check(HttpContext context)
+    public Func<AllowedOrigins> Origins { get; init; } = static () => new AllowedOrigins("");
+
+    /// <returns>False if the response is complete, as for a browser's preflight request.</returns>
+    public bool Check(HttpContext context)
     {
-        if (IsFromAnotherSite(context.Request))
+        var (isCrossSite, isPreflight) = (IsFromAnotherSite(context.Request), false);
+        if (isCrossSite && !Origins().TryAllow(context, out isPreflight))
         {
-            throw new ProblemException(StatusCodes.Status403Forbidden, "cross-site requests are not allowed");
+            throw new ProblemException(
+                StatusCodes.Status403Forbidden,
+                RouteProxy.Serves(context.Request.Path)
+                    ? "cross-site requests are not allowed from this origin; add it to the option mgr/rest/allowed_origins"
+                    : "cross-site requests are not allowed");
         }
 
-        var caller = isEnabled() ? Identify(context) : Anonymous(context.Request);
+        if (isPreflight)
+        {
+            context.Response.StatusCode = StatusCodes.Status204NoContent;
+            return false;
+        }
+
+        // A browser adds basic credentials that it has stored, also to a request of another site.
+        var caller = isEnabled() ? Identify(context, allowsBasic: !isCrossSite) : Anonymous(context.Request);
         caller.Throttle?.Admit(context);
         if (caller.Scope is { } scope && !scope.AllowsTarget(RouteProxy.TargetOf(context)))
         {
@@ -47,6 +62,7 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         }
 
         context.Features.Set(caller);
+        return true;
     }
 
     /// <summary>
@@ -59,7 +75,7 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
 
     /// <summary>Writes <c>NAME:KEY</c> as UTF-8. Every request passes here, so it allocates nothing.</summary>
     /// <returns>The length; 0 if the credentials are too long or are not valid base64.</returns>
-    private static int ReadCredentials(IHeaderDictionary headers, Span<byte> bytes)
+    private static int ReadCredentials(IHeaderDictionary headers, bool allowsBasic, Span<byte> bytes)
     {
         const string Bearer = "Bearer ";
         const string Basic = "Basic ";
@@ -72,7 +88,7 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
 
         // Next to the key headers, basic credentials are those of a proxy.
         var name = headers["X-Username"].ToString();
-        if (name.Length == 0 && authorization.StartsWith(Basic, StringComparison.OrdinalIgnoreCase))
+        if (allowsBasic && name.Length == 0 && authorization.StartsWith(Basic, StringComparison.OrdinalIgnoreCase))
         {
             return Convert.TryFromBase64Chars(authorization[Basic.Length..], bytes, out length) ? length : 0;
         }
@@ -102,10 +118,10 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
     private string KeyAdvice(HttpContext context) => $"To create a key, run: {Cli} auth_key_create NAME"
         + (KeyScope.FindModule(RouteProxy.TargetOf(context)) is { } module ? $" --module {module}" : "");
 
-    private Caller Identify(HttpContext context)
+    private Caller Identify(HttpContext context, bool allowsBasic)
     {
         Span<byte> buffer = stackalloc byte[MaxCredentialLength];
-        var credentials = buffer[..ReadCredentials(context.Request.Headers, buffer)];
+        var credentials = buffer[..ReadCredentials(context.Request.Headers, allowsBasic, buffer)];
         var mark = KeyMark.Of(credentials);
         return keys.FindVerified(mark) ?? Verify(context, Encoding.UTF8.GetString(credentials).Split(':', 2), mark);
     }

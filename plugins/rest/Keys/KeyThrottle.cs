@@ -39,13 +39,36 @@ internal sealed class KeyThrottle
                 $"a key for a module may send {PerSecond} requests per second, and {MaxInProgress} at a time; retry later");
         }
 
+        context.Features.Set(place);
         context.Response.RegisterForDispose(place);
     }
 
-    /// <summary>Makes a call to the module when it is this request's turn.</summary>
-    public async Task<T> InTurnAsync<T>(Func<Task<T>> call, CancellationToken cancellationToken)
+    /// <summary>Stops counting a request whose response is a stream, because the manager has a limit for those.</summary>
+    public static void LeavePlace(HttpContext context) => context.Features.Get<RateLimitLease>()?.Dispose();
+
+    public Turn CreateTurn() => new(_turns);
+
+    /// <summary>One request's right to occupy the module. Thread-safe.</summary>
+    internal sealed class Turn(ConcurrencyLimiter turns) : IDisposable
     {
-        using var turn = await _turns.AcquireAsync(1, cancellationToken);
-        return await call();
+        private RateLimitLease? _lease;
+        private volatile bool _isOver;
+
+        public async Task TakeAsync(CancellationToken cancellationToken)
+        {
+            Interlocked.Exchange(ref _lease, await turns.AcquireAsync(1, cancellationToken))?.Dispose();
+            if (_isOver)
+            {
+                Release();
+            }
+        }
+
+        public void Release() => Interlocked.Exchange(ref _lease, null)?.Dispose();
+
+        public void Dispose()
+        {
+            _isOver = true;
+            Release();
+        }
     }
 }

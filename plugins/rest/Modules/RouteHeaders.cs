@@ -1,5 +1,6 @@
 using MgrPlatform.PluginSdk;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
 
 namespace MgrPlatform.Plugins.Rest.Modules;
 
@@ -23,7 +24,7 @@ internal static class RouteHeaders
     }
 
     /// <exception cref="ProblemException">502: the module's response cannot be sent. Nothing of it has been copied then.</exception>
-    public static void CopyResponse(RouteCallResult result, string module, HttpResponse response)
+    public static void CopyResponse(RouteCallResponse result, string module, HttpResponse response)
     {
         ProblemException Invalid(string what) => new(StatusCodes.Status502BadGateway, $"module '{module}' returned {what}");
         if (result.Status is < 200 or > 599)
@@ -35,7 +36,7 @@ internal static class RouteHeaders
         {
             foreach (var (name, value) in RouteHeaderRules.ForClient(result.Headers, RouteProxy.RootOf(module)))
             {
-                response.Headers[name] = value;
+                response.Headers[name] = name == "vary" ? StringValues.Concat(response.Headers.Vary, value) : value; // CORS has set it.
             }
         }
         catch (FormatException error)

@@ -10,7 +10,9 @@ using Microsoft.AspNetCore.Http.Features;
 namespace MgrPlatform.Plugins.Rest.Modules;
 
 /// <summary>Passes requests below <c>module/NAME/routes</c> to that module. The manager matches the path and checks permission.</summary>
-internal sealed partial class RouteProxy(ModuleHost host)
+/// <param name="host">The manager.</param>
+/// <param name="draining">Cancelled when the server begins to stop.</param>
+internal sealed partial class RouteProxy(ModuleHost host, CancellationToken draining)
 {
     public const string Pattern = RouteScope.Root + "/module/{name}/routes/{**path}";
 
@@ -18,13 +20,6 @@ internal sealed partial class RouteProxy(ModuleHost host)
     private const int MaxPerModule = 1024;
     private const int MaxInTotal = 2048;
     private const int MaxQuotedPath = 200;
-
-    // A response stays in memory until its client has read it.
-    private const int MaxBytesBeingSent = 512 << 20;
-    private const int SmallBody = 64 << 10;
-
-    // Each chunk costs two switches between threads, and one copy of it stays in memory while its client reads.
-    private const int ChunkBytes = 256 << 10;
 
     // "", "api", "v2", "module", NAME and "routes".
     private const int RootSegments = 6;
@@ -34,7 +29,6 @@ internal sealed partial class RouteProxy(ModuleHost host)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, int> _running = new(StringComparer.Ordinal);
     private int _runningInTotal;
-    private long _bytesBeingSent;
 
     public IEnumerable<RestRoute> Routes =>
         Methods.Select(method => new RestRoute(method, Pattern, "Call a route that a module declares", ForwardAsync));
@@ -111,7 +105,9 @@ internal sealed partial class RouteProxy(ModuleHost host)
         Enter(context, module);
         try
         {
-            await SendAsync(context, module, await CallInTurnAsync(context, await ReadAsync(context, module)));
+            await using var access = new KeyWatch(context, host.Time);
+            await using var response = await CallInTurnAsync(context, module, access);
+            await new RouteDownload(context, response, access, host.Time).SendAsync(module, draining);
         }
         catch (ModuleCallException failed)
         {
@@ -121,38 +117,6 @@ internal sealed partial class RouteProxy(ModuleHost host)
         finally
         {
             Leave(module);
-        }
-    }
-
-    private async Task SendAsync(HttpContext context, string module, RouteCallResult result)
-    {
-        var length = result.Body.Length;
-        try
-        {
-            if (Interlocked.Add(ref _bytesBeingSent, length) > MaxBytesBeingSent && length > SmallBody)
-            {
-                throw Overloaded(context, $"more than {MaxBytesBeingSent >> 20} MiB of responses are waiting for their clients");
-            }
-
-            RouteHeaders.CopyResponse(result, module, context.Response);
-            if (result.Status is not (204 or 205 or 304))
-            {
-                context.Response.ContentLength = length;
-
-                // Write in chunks. Otherwise the server would copy the whole body into its own buffers.
-                for (var start = 0; start < length; start += ChunkBytes)
-                {
-                    await context.Response.Body.WriteAsync(
-                        result.Body.AsMemory(start, Math.Min(ChunkBytes, length - start)), context.RequestAborted);
-                }
-            }
-
-            // A module's own 404 without a body must not be taken for an unknown path.
-            await context.Response.StartAsync(context.RequestAborted);
-        }
-        finally
-        {
-            Interlocked.Add(ref _bytesBeingSent, -length);
         }
     }
 
@@ -185,44 +149,41 @@ internal sealed partial class RouteProxy(ModuleHost host)
         }
     }
 
-    private static async Task<RouteCall> ReadAsync(HttpContext context, string module)
+    private static RouteCall Describe(HttpContext context, string module)
     {
         var request = context.Request;
-        var path = PathOf(context);
-        using var body = new MemoryStream();
-        if (context.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody)
-        {
-            await request.Body.CopyToAsync(body, context.RequestAborted);
-        }
-
-        return new RouteCall(module, HttpMethods.IsHead(request.Method) ? "GET" : request.Method.ToUpperInvariant(), path)
+        return new RouteCall(module, HttpMethods.IsHead(request.Method) ? "GET" : request.Method.ToUpperInvariant(), PathOf(context))
         {
             Query = request.QueryString.HasValue
                 ? request.Query.ToDictionary(static pair => pair.Key, static pair => pair.Value.OfType<string>().ToArray())
                 : ReadOnlyDictionary<string, string[]>.Empty,
             Headers = RouteHeaders.OfRequest(request),
-            Body = body.GetBuffer().AsMemory(0, (int)body.Length),
             Caller = Caller.Of(context).Identity,
             KeyKind = Caller.Of(context).Kind,
             AuditName = AuditLog.NameOf(context),
         };
     }
 
-    /// <summary>
-    /// A throttled key keeps its turn until the handler returns or times out, even if the client has left. Otherwise, it could fill the
-    /// module with handlers that ignore the cancellation.
-    /// </summary>
-    private Task<RouteCallResult> CallInTurnAsync(HttpContext context, RouteCall call) => Caller.Of(context).Throttle is { } throttle
-        ? throttle.InTurnAsync(() => CallAsync(context, call, CancellationToken.None), context.RequestAborted)
-        : CallAsync(context, call, context.RequestAborted);
-
     /// <summary>Only the manager knows which route matches. It refuses a route that writes, or records it in the audit log.</summary>
-    private async Task<RouteCallResult> CallAsync(HttpContext context, RouteCall call, CancellationToken cancellationToken)
+    private async Task<RouteCallResponse> CallInTurnAsync(HttpContext context, string module, KeyWatch access)
     {
-        var caller = Caller.Of(context);
+        var (caller, call) = (Caller.Of(context), Describe(context, module));
+        var whole = await RouteUpload.ReadIfShortAsync(context);
+        using var turn = caller.Throttle?.CreateTurn();
+        await (turn?.TakeAsync(context.RequestAborted) ?? Task.CompletedTask);
+        var upload = whole is null ? new RouteUpload(context, access, turn) : null;
         try
         {
-            return await host.CallRouteAsync(call with { MayWrite = caller.MayWriteToRoutes && caller.IsValid() }, cancellationToken);
+            // A throttled key keeps its turn until the handler returns or times out, even if the client has left. Otherwise, it could
+            // fill the module with handlers that ignore the cancellation.
+            return await host.OpenRouteAsync(
+                call with { Body = whole, MayWrite = caller.MayWriteToRoutes && caller.IsValid() }, upload, context.Request.ContentLength,
+                turn is null ? context.RequestAborted : CancellationToken.None);
+        }
+        catch (ModuleCallException) when (upload?.Failure is { } failure)
+        {
+            failure.Throw();
+            throw;
         }
         catch (ModuleCallException refused) when (Math.Abs(refused.Errno) == ErrorCode.AccessDenied)
         {

@@ -84,9 +84,10 @@ internal sealed partial class ModuleOperation(ModuleFeatures.Route route, Module
         var body = route.Json.At("body");
         var schema = IsDescribed ? body.At("schema") : route.Json.At("body_schema");
         var hasBody = schema.ValueKind == JsonValueKind.Object || (!IsDescribed && route.Method is not ("GET" or "DELETE"));
+        var media = body.Text("media") is { Length: > 0 } declared ? declared : "application/json";
         return !hasBody ? null : new JsonObject
         {
-            ["required"] = IsRequired(body), ["content"] = new JsonObject { ["application/json"] = Media(Copy(schema, "body")) },
+            ["required"] = IsRequired(body), ["content"] = new JsonObject { [media] = Media(Copy(schema, "body")) },
         };
     }
 

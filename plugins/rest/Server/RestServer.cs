@@ -117,12 +117,11 @@ internal sealed class RestServer : IAsyncDisposable
                 context.Response.Body = Stream.Null;
             }
 
-            if (HealthPath.TryServe(context) || await console.TryServeAsync(context))
+            if (HealthPath.TryServe(context) || await console.TryServeAsync(context) || !gatekeeper.Check(context))
             {
                 return;
             }
 
-            gatekeeper.Check(context);
             await next(context);
             if (!context.Response.HasStarted && Unrouted(context) is { } detail)
             {
@@ -141,7 +140,7 @@ internal sealed class RestServer : IAsyncDisposable
         {
             await Responses.WriteProblemAsync(context, bad.StatusCode, bad.Message, 0);
         }
-        catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
+        catch (Exception error) when (error is OperationCanceledException or IOException && context.RequestAborted.IsCancellationRequested)
         {
             // The client has left.
         }

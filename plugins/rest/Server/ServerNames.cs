@@ -42,7 +42,7 @@ internal sealed class ServerNames
     public IReadOnlyList<string> Problems => _problems;
 
     /// <summary>A path is refused, because the API's links and its OpenAPI document begin at the root.</summary>
-    private static Uri? ParseUrl(string text) =>
+    public static Uri? ParseUrl(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url)
         && url is { Scheme: "https" or "http", UserInfo: "", PathAndQuery: "/", Fragment: "" }
             ? url

@@ -3,6 +3,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Control.Lifecycle.Runs;
+using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Data.Storage;
@@ -45,11 +46,11 @@ public sealed partial class ModuleHost
 
     /// <summary>Sends an HTTP request, given as the parameters of <c>call_route</c>, to a module.</summary>
     /// <exception cref="CommandException">There is no such route, or its handler has failed.</exception>
-    public async Task<(int Status, byte[] Body)> RequestAsync(JsonElement parameters, CancellationToken cancellationToken)
+    public async Task<ToolResponse> RequestAsync(JsonElement parameters, byte[] body, CancellationToken cancellationToken)
     {
         try
         {
-            return await _features.Request!(parameters, cancellationToken);
+            return await _features.Request!(parameters, body, cancellationToken);
         }
         catch (PluginSdk.ModuleCallException error)
         {

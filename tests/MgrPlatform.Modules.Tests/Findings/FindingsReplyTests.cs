@@ -143,7 +143,7 @@ public sealed class FindingsReplyTests
         var expected = JsonNode.Parse(Reply(Sample, "json").OutputText)!;
         expected["items"] = 1;
 
-        Assert.Equal($"{expected}", $"{JsonNode.Parse(RouteReply.Read(response, Assert.Fail).Body)}");
+        Assert.Equal($"{expected}", $"{JsonNode.Parse(RouteReply.Read(response, null, Assert.Fail).Body.Bytes.Span)}");
     }
 
     [Fact]
@@ -151,9 +151,9 @@ public sealed class FindingsReplyTests
     {
         List<string> warnings = [];
 
-        var reply = RouteReply.Read(JsonElement.Parse("""{"json": {}, "findings": {"severity": "high"}}"""), warnings.Add);
+        var reply = RouteReply.Read(JsonElement.Parse("""{"json": {}, "findings": {"severity": "high"}}"""), null, warnings.Add);
 
-        Assert.Equal("{}"u8, reply.Body);
+        Assert.Equal("{}"u8, reply.Body.Bytes.Span);
         Assert.Contains("'severity' is 'high'", Assert.Single(warnings), StringComparison.Ordinal);
     }
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Modules.Runs.Runtimes;
 using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.Modules.Runs.Runtimes.Sampling;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 
@@ -15,6 +16,8 @@ internal sealed class FakeRunner : IRunner
     public int? ProcessId => null;
 
     public bool QueuesRoutes { get; init; }
+
+    public bool TakesStreams { get; init; }
 
     public RunSampler? Sampler { get; set; }
 
@@ -36,7 +39,12 @@ internal sealed class FakeRunner : IRunner
         }
     }
 
-    public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters)
+    public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters) => Begin(method, writeParameters, body: null);
+
+    RunnerCall IRunner.Begin(string method, Action<Utf8JsonWriter> writeParameters, MessageBody body) =>
+        TakesStreams ? Begin(method, writeParameters, body) : Begin(method, JsonBodies.Add(writeParameters, body));
+
+    private RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters, MessageBody? body)
     {
         using var buffer = new MemoryStream();
         using (var writer = new Utf8JsonWriter(buffer))
@@ -46,7 +54,7 @@ internal sealed class FakeRunner : IRunner
             writer.WriteEndObject();
         }
 
-        var call = new Call(method, JsonElement.Parse(buffer.ToArray()));
+        var call = new Call(method, JsonElement.Parse(buffer.ToArray())) { Body = body };
         lock (_lock)
         {
             _calls.Add(call);
@@ -59,7 +67,7 @@ internal sealed class FakeRunner : IRunner
         }
 
         Script?.Invoke(call);
-        return new RunnerCall(call.Task, () => call.IsCancelled = true) { IsUnsent = hasEnded };
+        return new RunnerCall(call.Task, () => call.IsCancelled = true) { IsUnsent = hasEnded, ReadBody = () => call.ReplyBody };
     }
 
     public void Notify(string method, Action<Utf8JsonWriter> writeParameters)
@@ -93,6 +101,16 @@ internal sealed class FakeRunner : IRunner
         public Task<JsonElement> Task => _reply.Task;
 
         public void Reply(string json) => _reply.TrySetResult(JsonElement.Parse(json));
+
+        public MessageBody? Body { get; init; }
+
+        public MessageBody? ReplyBody { get; private set; }
+
+        public void Reply(string json, MessageBody body)
+        {
+            ReplyBody = body;
+            Reply(json);
+        }
 
         public void Fail(Exception error) => _reply.TrySetException(error);
     }

@@ -51,6 +51,9 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
 
     public string? MissingRuntime { get; set; }
 
+    /// <summary>Whether the runners that start from now on use frames.</summary>
+    public bool HasFrames { get; set; }
+
     public static ModuleDeclarations Declare(JsonElement json) =>
         DeclarationReader.Read(json, [ScheduleDeclaration.Section, MetricDeclaration.Section, RouteDeclaration.Section]);
 
@@ -119,7 +122,7 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
     public Task<IRunner> StartAsync(RunnerStart start, CancellationToken cancellationToken)
     {
         Starting?.Invoke();
-        return Task.FromResult<IRunner>(new FakeRunner { Script = _scripts[start.Plugin.Name] });
+        return Task.FromResult<IRunner>(new FakeRunner { Script = _scripts[start.Plugin.Name], TakesStreams = HasFrames });
     }
 
     public async ValueTask DisposeAsync()

@@ -26,7 +26,7 @@ public sealed class RouteContentTests
     [Fact]
     public void Letters_outside_ASCII_are_encoded_in_a_location()
     {
-        var reply = RouteReply.Read(JsonElement.Parse("""{"headers": {"Location": "/a%20é"}}"""), Assert.Fail);
+        var reply = RouteReply.Read(JsonElement.Parse("""{"headers": {"Location": "/a%20é"}}"""), null, Assert.Fail);
 
         Assert.Equal("/a%20%C3%A9", reply.Headers["location"]);
     }
@@ -45,8 +45,8 @@ public sealed class RouteContentTests
 
         static (string, string) Read(string json)
         {
-            var reply = RouteReply.Read(JsonElement.Parse(json), Assert.Fail);
-            return (reply.Headers["content-type"], Encoding.UTF8.GetString(reply.Body.AsSpan()));
+            var reply = RouteReply.Read(JsonElement.Parse(json), null, Assert.Fail);
+            return (reply.Headers["content-type"], Encoding.UTF8.GetString(reply.Body.Bytes.Span));
         }
     }
 

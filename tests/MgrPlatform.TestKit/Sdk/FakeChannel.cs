@@ -4,11 +4,12 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.TestKit.Sdk;
 
 /// <summary>Replies to a module's calls from the setup, and records them.</summary>
-internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : IHostChannel
+internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : IHostChannel, IBodyChannel
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (long Version, string Json)> _documents =
@@ -84,6 +85,32 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
         return JsonElement.Parse(reply.ToJsonString());
     }
 
+    public async ValueTask<(JsonElement Result, MessageBody Body)> CallAsync(
+        string method, JsonObject parameters, MessageBody body, CancellationToken cancellationToken)
+    {
+        var (call, request) = (ReadRouteCall(parameters), body.Open());
+        var (head, stream) = setup.AnswerRouteStream is { } answer
+            ? await answer(call, request)
+            : (setup.AnswerRoute(call with { Body = await ReadAllAsync(request) }), null);
+        var result = ToJson(head);
+        if (stream is null)
+        {
+            return (JsonElement.Parse(result.ToJsonString()), new MessageBody { Bytes = head.Body });
+        }
+
+        var pipe = new BodyPipe();
+        result["length"] = head.Headers.TryGetValue("content-length", out var length) ? JsonNode.Parse(length) : null;
+        _ = CopyAsync(stream, pipe);
+        return (JsonElement.Parse(result.ToJsonString()), new MessageBody { Pipe = pipe });
+    }
+
+    public static async Task<byte[]> ReadAllAsync(Stream stream)
+    {
+        using var bytes = new MemoryStream();
+        await stream.CopyToAsync(bytes);
+        return bytes.ToArray();
+    }
+
     public void Notify(string method, JsonObject parameters)
     {
         lock (_gate)
@@ -119,6 +146,34 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
         Explanation = (string?)check["explanation"],
         Remedy = (string?)check["remedy"],
     };
+
+    private static RouteCall ReadRouteCall(JsonObject parameters) =>
+        new(Text(parameters, "module"), Text(parameters, "method"), Text(parameters, "path"))
+        {
+            Query = parameters["query"].Deserialize<Dictionary<string, string[]>>()!,
+            Headers = parameters["headers"].Deserialize<Dictionary<string, string>>()!,
+            Caller = Text(parameters, "caller"),
+            KeyKind = Enum.Parse<ApiKeyKind>($"{parameters["key_kind"] ?? "unknown"}".Replace("_", "", StringComparison.Ordinal), true),
+            MayWrite = (bool)parameters["may_write"]!,
+            AuditName = (string?)parameters["audit_name"],
+        };
+
+    private static JsonObject ToJson(RouteCallResult result) =>
+        new() { ["status"] = result.Status, ["headers"] = JsonSerializer.SerializeToNode(result.Headers) };
+
+    private static async Task CopyAsync(Stream source, BodyPipe pipe)
+    {
+        await using var closing = source;
+        try
+        {
+            await pipe.CopyFromAsync(source, long.MaxValue, pipe.Aborted);
+            pipe.Complete();
+        }
+        catch (Exception error) when (error is IOException or OperationCanceledException or ModuleCallException)
+        {
+            pipe.Abort(new ModuleCallException(-ErrorCode.InputOutput, error.Message));
+        }
+    }
 
     private void Signal() => Interlocked.Exchange(ref _changed, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 
@@ -245,21 +300,9 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
 
     private JsonObject CallRoute(JsonObject parameters)
     {
-        var result = setup.AnswerRoute(new RouteCall(Text(parameters, "module"), Text(parameters, "method"), Text(parameters, "path"))
-        {
-            Query = parameters["query"].Deserialize<Dictionary<string, string[]>>()!,
-            Headers = parameters["headers"].Deserialize<Dictionary<string, string>>()!,
-            Body = Convert.FromBase64String(Text(parameters, "body_base64")),
-            Caller = Text(parameters, "caller"),
-            KeyKind = Enum.Parse<ApiKeyKind>($"{parameters["key_kind"] ?? "unknown"}".Replace("_", "", StringComparison.Ordinal), true),
-            MayWrite = (bool)parameters["may_write"]!,
-            AuditName = (string?)parameters["audit_name"],
-        });
-        return new JsonObject
-        {
-            ["status"] = result.Status,
-            ["headers"] = JsonSerializer.SerializeToNode(result.Headers),
-            ["body_base64"] = Convert.ToBase64String(result.Body),
-        };
+        var result = setup.AnswerRoute(ReadRouteCall(parameters) with { Body = Convert.FromBase64String(Text(parameters, "body_base64")) });
+        var json = ToJson(result);
+        json["body_base64"] = Convert.ToBase64String(result.Body);
+        return json;
     }
 }

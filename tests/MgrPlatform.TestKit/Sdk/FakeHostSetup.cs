@@ -29,6 +29,9 @@ public sealed class FakeHostSetup
     public Func<RouteCall, RouteCallResult> AnswerRoute { get; set; } =
         static call => throw new ModuleCallException(-ErrorCode.NotFound, $"there is no module {call.Module}");
 
+    /// <summary>Replaces <see cref="AnswerRoute"/>, with the bodies as streams. A null stream leaves the result's own body.</summary>
+    public Func<RouteCall, Stream, Task<(RouteCallResult Head, Stream? Body)>>? AnswerRouteStream { get; set; }
+
     /// <summary>Methods of the runner protocol that fail with EACCES.</summary>
     public ISet<string> Denied { get; } = new HashSet<string>();
 

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace MgrPlatform.TestKit.Sdk;
@@ -100,6 +101,16 @@ public sealed class FakeModuleHost<TModule> : IAsyncDisposable
 
     public async Task<RouteCallResult> CallRouteAsync(RouteCall call)
     {
+        var (result, body) = await OpenRouteAsync(call, new MessageBody { Bytes = call.Body });
+        var bytes = body is null
+            ? Encoding.UTF8.GetBytes(ResultText.Format(result["json"], "json"))
+            : await FakeChannel.ReadAllAsync(body.Open()).WaitAsync(Limit);
+        return new RouteCallResult((int)result["status"]!, result["headers"].Deserialize<Dictionary<string, string>>()!, bytes);
+    }
+
+    /// <returns>The result of <c>route</c>, and its body unless the real host would render that.</returns>
+    internal async Task<(JsonObject Result, MessageBody? Body)> OpenRouteAsync(RouteCall call, MessageBody body)
+    {
         var (route, values) = Declarations["routes"]!.AsArray()
             .Where(declared => (string?)declared!["method"] == call.Method)
             .Select(declared => (Route: (string)declared!["path"]!, Values: Match((string)declared["path"]!, call.Path)))
@@ -109,11 +120,10 @@ public sealed class FakeModuleHost<TModule> : IAsyncDisposable
         var request = RouteJson.Of(call);
         request["route"] = route;
         request["params"] = values;
-        var response = await CallAsync("route", request, default);
-        var body = response["body_base64"] is { } bytes
-            ? Base64Json.Find(bytes) ?? Convert.FromBase64String((string)bytes!)
-            : Encoding.UTF8.GetBytes((string?)response["body"] ?? ResultText.Format(response["json"], "json"));
-        return new RouteCallResult((int)response["status"]!, response["headers"].Deserialize<Dictionary<string, string>>()!, body);
+        var bodies = new RouteBodies(body);
+        var result = await _instance.HandleAsync("route", JsonElement.Parse(request.ToJsonString()), bodies, default)
+            .AsTask().WaitAsync(Limit);
+        return (result!, bodies.Response);
     }
 
     /// <summary>The series as the module has sent it, or null.</summary>

@@ -161,10 +161,10 @@ internal sealed class LoadedModule
         return await _jobs.RunAsync(Module, parameters, cancellationToken).ConfigureAwait(false);
     }
 
-    public async Task<JsonObject> HandleRouteAsync(JsonElement parameters, CancellationToken cancellationToken)
+    public async Task<JsonObject> HandleRouteAsync(JsonElement parameters, Frames.RouteBodies bodies, CancellationToken cancellationToken)
     {
         await WaitForOptionsAsync(cancellationToken).ConfigureAwait(false);
-        return await _routes.HandleAsync(Module, parameters, cancellationToken).ConfigureAwait(false);
+        return await _routes.HandleAsync(Module, parameters, bodies, cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask<JsonNode?> AnswerRemoteAsync(JsonElement parameters, CancellationToken cancellationToken)

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using MgrPlatform.PluginSdk.Hosting.Json;
 using Microsoft.Extensions.Logging;
 
@@ -87,7 +88,12 @@ public sealed class ModuleInstance : IAsyncDisposable
     /// <param name="cancellationToken">The host's <c>cancel</c>.</param>
     /// <returns>The result, or null when the method is unknown (answer -32601).</returns>
     /// <exception cref="ModuleCallException">The module failed; errno, sentence and traceback for the error answer.</exception>
-    public async ValueTask<JsonObject?> HandleAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
+    public ValueTask<JsonObject?> HandleAsync(string method, JsonElement parameters, CancellationToken cancellationToken) =>
+        HandleAsync(method, parameters, bodies: null, cancellationToken);
+
+    /// <summary>The same for a request that can have bodies, which <c>route</c> needs.</summary>
+    internal async ValueTask<JsonObject?> HandleAsync(
+        string method, JsonElement parameters, RouteBodies? bodies, CancellationToken cancellationToken)
     {
         try
         {
@@ -100,7 +106,8 @@ public sealed class ModuleInstance : IAsyncDisposable
                 "start" => await StartAsync(cancellationToken).ConfigureAwait(false),
                 "command" => _replyLimit.Apply(await Loaded().ReplyAsync(parameters, cancellationToken).ConfigureAwait(false)),
                 "schedule" or "job" => await RunWorkAsync(method, parameters, cancellationToken).ConfigureAwait(false),
-                "route" => _replyLimit.ApplyToRoute(await Loaded().HandleRouteAsync(parameters, cancellationToken).ConfigureAwait(false)),
+                "route" when bodies is not null => _replyLimit.ApplyToRoute(
+                    await Loaded().HandleRouteAsync(parameters, bodies, cancellationToken).ConfigureAwait(false), bodies.Response),
                 "notify" => await NotifyAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "remote" => await RemoteAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "describe_routes" => Loaded().DescribeRoutes(),

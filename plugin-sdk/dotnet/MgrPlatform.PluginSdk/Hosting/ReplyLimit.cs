@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -12,7 +11,6 @@ internal sealed record ReplyLimit(long Bytes = 16 * 1024 * 1024)
     // By default the limit equals that of a message, which also has to hold the JSON-RPC members.
     private const int EnvelopeBytes = 64;
 
-    // The host's limit for the body of a route's response.
     private const int MaxBodyBytes = 64 << 20;
 
     /// <summary>For a body that is collected from a stream, which may be endless.</summary>
@@ -31,8 +29,9 @@ internal sealed record ReplyLimit(long Bytes = 16 * 1024 * 1024)
         }
     }
 
-    public JsonObject ApplyToRoute(JsonObject response) =>
-        Fits(response) ? response : throw new ModuleCallException(-ErrorCode.Invalid, TooLarge);
+    /// <summary>Checks the result of a route, whose body is either next to it or rendered from it.</summary>
+    public JsonObject ApplyToRoute(JsonObject result, Frames.MessageBody? body) =>
+        (body is null ? Fits(result) : body.Bytes.Length <= Bytes) ? result : throw new ModuleCallException(-ErrorCode.Invalid, TooLarge);
 
     public JsonObject Apply(JsonObject reply)
     {
@@ -48,23 +47,7 @@ internal sealed record ReplyLimit(long Bytes = 16 * 1024 * 1024)
     {
         var options = new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
         using var counter = new Utf8JsonWriter(Stream.Null, options);
-        long encodedBytes = 0;
-        counter.WriteStartObject();
-        foreach (var (name, member) in result)
-        {
-            counter.WritePropertyName(name);
-            var bytes = Base64Json.Find(member);
-            if (member is null || bytes is not null)
-            {
-                counter.WriteNullValue();
-                encodedBytes += Base64.GetMaxEncodedToUtf8Length(bytes?.Length ?? 0);
-            }
-            else
-            {
-                member.WriteTo(counter);
-            }
-        }
-
-        return counter.BytesCommitted + counter.BytesPending + encodedBytes + EnvelopeBytes <= Bytes;
+        result.WriteTo(counter);
+        return counter.BytesCommitted + counter.BytesPending + EnvelopeBytes <= Bytes;
     }
 }

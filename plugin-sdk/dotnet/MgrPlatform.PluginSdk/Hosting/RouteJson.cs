@@ -1,5 +1,10 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Hosting.Frames;
+using MgrPlatform.PluginSdk.Hosting.Responses;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
@@ -12,6 +17,7 @@ internal static class RouteJson
         (ApiKeyKind.ModuleAdmin, "module_admin"),
     ];
 
+    /// <summary>The parameters of <c>call_route</c>, without the body.</summary>
     public static JsonObject Of(RouteCall call)
     {
         var parameters = new JsonObject
@@ -21,7 +27,6 @@ internal static class RouteJson
             ["path"] = call.Path,
             ["query"] = new JsonObject(call.Query.Select(static pair => KeyValuePair.Create(pair.Key, ProtocolJson.From(pair.Value)))),
             ["headers"] = Headers(call.Headers),
-            ["body_base64"] = Convert.ToBase64String(call.Body.Span),
             ["caller"] = call.Caller,
             ["may_write"] = call.MayWrite,
         };
@@ -44,33 +49,47 @@ internal static class RouteJson
     public static RouteCallResult Result(JsonElement result) =>
         new((int)Replies.Integer(result, "status"), Headers(result), Replies.Member(result, "body_base64")?.GetBytesFromBase64() ?? []);
 
-    /// <summary>The response for what a route's method returned.</summary>
-    public static JsonObject Response(object? returned)
+    /// <summary>The result of <c>route</c>, and its body unless the host renders that.</summary>
+    public static (JsonObject Result, MessageBody? Body) Response(RouteResponse response)
     {
-        var response = returned as RouteResponse ?? new RouteResponse(returned is null ? 204 : 200, returned);
-        var (member, body) = response.Body switch
+        var headers = Headers(response.Headers);
+        var result = new JsonObject { ["status"] = response.Status, ["headers"] = headers };
+        switch (response.Body)
         {
-            null => ("body", JsonValue.Create("")),
-            string text => ("body", JsonValue.Create(text)),
-            byte[] bytes => ("body_base64", Base64Json.Of(bytes)),
-            ReadOnlyMemory<byte> bytes => ("body_base64", Base64Json.Of(bytes.ToArray())), // A service may reuse it after the request.
-            var value => ("json", ModuleJson.From(value)),
-        };
-        var json = new JsonObject { ["status"] = response.Status, ["headers"] = Headers(response.Headers), [member] = body };
-        if (response.Body is ResultFindings findings)
-        {
-            json["findings"] = findings.ToJson();
-        }
-        else if (response.Body is ResultTable { NeedsRendering: true } table)
-        {
-            json["table"] = table.ToJson();
-        }
-        else if (response.Body is ResultTables { NeedsRendering: true } tables)
-        {
-            json["tables"] = tables.ToJson();
+            case StreamedBody streamed:
+                if (streamed.File is not null)
+                {
+                    result["file"] = streamed.File;
+                }
+
+                return (result, new MessageBody { Pipe = streamed.Pipe });
+            case null or string:
+                return Whole(Encoding.UTF8.GetBytes((string?)response.Body ?? ""), "text/plain; charset=utf-8");
+            case byte[] bytes:
+                return Whole(bytes, "application/octet-stream");
+            case ReadOnlyMemory<byte> bytes:
+                return Whole(bytes.ToArray(), "application/octet-stream"); // A service may reuse it after the request.
+            case ResultFindings findings:
+                return Rendered("findings", findings.ToJson());
+            case ResultTable { NeedsRendering: true } table:
+                return Rendered("table", table.ToJson());
+            case ResultTables { NeedsRendering: true } tables:
+                return Rendered("tables", tables.ToJson());
+            default:
+                return Whole(Serialize(ModuleJson.From(response.Body)), "application/json");
         }
 
-        return json;
+        (JsonObject, MessageBody?) Whole(ReadOnlyMemory<byte> bytes, string contentType)
+        {
+            headers.TryAdd("content-type", contentType);
+            return (result, new MessageBody { Bytes = bytes });
+        }
+
+        (JsonObject, MessageBody?) Rendered(string member, JsonNode value)
+        {
+            (result["json"], result[member]) = (ModuleJson.From(response.Body), value);
+            return (result, null);
+        }
     }
 
     public static Dictionary<string, string[]> Query(JsonElement message)
@@ -107,5 +126,19 @@ internal static class RouteJson
         }
 
         return headers;
+    }
+
+    private static ReadOnlyMemory<byte> Serialize(JsonNode? value)
+    {
+        if (value is null)
+        {
+            return "null"u8.ToArray();
+        }
+
+        var buffer = new ArrayBufferWriter<byte>();
+        using var writer = new Utf8JsonWriter(buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+        value.WriteTo(writer);
+        writer.Flush();
+        return buffer.WrittenMemory;
     }
 }

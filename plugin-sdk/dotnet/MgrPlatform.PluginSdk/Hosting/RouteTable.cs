@@ -2,7 +2,9 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting.Descriptions;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using MgrPlatform.PluginSdk.Hosting.Requests;
+using MgrPlatform.PluginSdk.Hosting.Responses;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
@@ -37,35 +39,63 @@ internal sealed class RouteTable
 
     public JsonObject Describe() => RouteDescriptions.Of(_routes, _services?.Json);
 
-    public async Task<JsonObject> HandleAsync(MgrModule module, JsonElement parameters, CancellationToken cancellationToken)
+    public async Task<JsonObject> HandleAsync(
+        MgrModule module, JsonElement parameters, RouteBodies bodies, CancellationToken cancellationToken)
     {
-        var request = new RouteRequest(parameters, _services?.Json);
-        var name = $"{request.Method} {Replies.Text(parameters, "route")}";
+        var name = $"{Replies.Text(parameters, "method")} {Replies.Text(parameters, "route")}";
         var route = _routes.GetValueOrDefault(name)
             ?? throw new ModuleCallException(-ErrorCode.NotFound, $"the module has no route '{name}'");
+        var request = new RouteRequest(parameters, bodies.Request, route.TakesStream, _services?.Json);
 
-        // The scope lasts until the response is written, because a result can be a lazy query on a scoped service.
+        // The scope and the token last until the response is written, because a result can be a stream or a lazy query.
         var scope = route.UsesServices ? _services?.BeginRequest() : null;
+        var aborted = new CancellationTokenSource(); // Not disposed: it has no timer, and a stream may cancel it late.
+        using var link = cancellationToken.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), aborted);
         try
         {
-            object?[] values = [.. route.Parameters.Select(parameter => parameter.Bind(request, module, scope, cancellationToken))];
-            var returned = await route.Call.InvokeAsync(module, values).ConfigureAwait(false);
-            var response = await ExecuteAsync(returned, request, module.Host, cancellationToken).ConfigureAwait(false);
-            return RouteJson.Response(response);
-        }
-        catch (CommandException refused)
-        {
-            var response = new RouteResponse(StatusOf(refused.Errno), new JsonObject { ["error"] = refused.Message });
-            response.Headers["x-mgrp-error"] = "1"; // The host turns it into problem details.
-            return RouteJson.Response(response);
+            var response = await RespondAsync(module, route, request, scope, aborted).ConfigureAwait(false);
+            if (response.Body is StreamedBody streamed)
+            {
+                _ = FinishAsync(streamed, scope, aborted);
+                scope = null;
+            }
+
+            (var result, bodies.Response) = RouteJson.Response(response);
+            return result;
         }
         finally
         {
-            if (scope is not null)
-            {
-                await scope.DisposeAsync().ConfigureAwait(false);
-            }
+            await DisposeAsync(scope).ConfigureAwait(false);
         }
+    }
+
+    private static async Task FinishAsync(StreamedBody streamed, RequestServices? scope, CancellationTokenSource aborted)
+    {
+        using var link = streamed.Pipe.Aborted.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), aborted);
+        await streamed.Writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        try
+        {
+            await DisposeAsync(scope).ConfigureAwait(false);
+            await streamed.Writing.ConfigureAwait(false);
+            streamed.Pipe.Complete();
+        }
+        catch (Exception error)
+        {
+            streamed.Pipe.Abort(new ModuleCallException(-ErrorCode.InputOutput, Failures.Summarize(error), Failures.Traceback(error)));
+        }
+    }
+
+    private static ValueTask DisposeAsync(RequestServices? scope) => scope?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private static RouteResponse WithBody(RouteResponse response, object body)
+    {
+        var copy = new RouteResponse(response.Status, body);
+        foreach (var (name, value) in response.Headers)
+        {
+            copy.Headers[name] = value;
+        }
+
+        return copy;
     }
 
     /// <summary>Unloading any module clears the reflection caches, after which a parameter has a new object.</summary>
@@ -88,6 +118,7 @@ internal sealed class RouteTable
         ErrorCode.PermissionDenied or ErrorCode.AccessDenied => 403,
         ErrorCode.NotFound => 404,
         ErrorCode.Exists or ErrorCode.Busy => 409,
+        RouteRequest.WrongMediumType => 415,
         ErrorCode.NotSupported => 501,
         ErrorCode.TryAgain => 503,
         ErrorCode.TimedOut => 504,
@@ -102,10 +133,28 @@ internal sealed class RouteTable
         _ => reply.Output.Length > 0 ? reply.Output : null,
     };
 
-    private async ValueTask<object?> ExecuteAsync(
-        object? returned, RouteRequest request, ModuleHost host, CancellationToken cancellationToken)
+    private async ValueTask<RouteResponse> RespondAsync(
+        MgrModule module, RouteBinding route, RouteRequest request, RequestServices? scope, CancellationTokenSource aborted)
     {
-        var json = _services?.Json;
+        try
+        {
+            object?[] values = [.. route.Parameters.Select(parameter => parameter.Bind(request, module, scope, aborted.Token))];
+            var returned = await route.Call.InvokeAsync(module, values).ConfigureAwait(false);
+            var result = await ExecuteAsync(returned, request, module.Host, aborted).ConfigureAwait(false);
+            var response = result as RouteResponse ?? new RouteResponse(result is null ? 204 : 200, result);
+            return response.Body is Stream source ? WithBody(response, StreamedBody.Of(source)) : response;
+        }
+        catch (CommandException refused)
+        {
+            var response = new RouteResponse(StatusOf(refused.Errno), new JsonObject { ["error"] = refused.Message });
+            response.Headers["x-mgrp-error"] = "1"; // The host turns it into problem details.
+            return response;
+        }
+    }
+
+    private async ValueTask<object?> ExecuteAsync(object? returned, RouteRequest request, ModuleHost host, CancellationTokenSource aborted)
+    {
+        var (json, cancellationToken) = (_services?.Json, aborted.Token);
         returned = returned switch
         {
             CommandReply reply => OutputOf(reply),
@@ -114,7 +163,7 @@ internal sealed class RouteTable
         };
         if (returned is not null && FrameworkTypes.IsHttpResult(returned.GetType()))
         {
-            return await AspNetResult.ExecuteAsync(returned, request, host, json, cancellationToken).ConfigureAwait(false);
+            return await AspNetResult.ExecuteAsync(returned, request, host, json, aborted).ConfigureAwait(false);
         }
 
         return json is null
@@ -126,7 +175,7 @@ internal sealed class RouteTable
     {
         call.RequireAwaitable();
         var method = route.Method.ToUpperInvariant();
-        var binding = new RouteBinding(call, method, route.Path, _services);
+        var binding = new RouteBinding(call, method, route, _services);
         if (!_routes.TryAdd($"{method} {route.Path}", binding))
         {
             throw call.Invalid($"is a second handler of '{method} {route.Path}'; remove one.");
@@ -140,6 +189,11 @@ internal sealed class RouteTable
             ["desc"] = route.Description,
             ["perm"] = route.Permission ?? defaultPermission,
         };
+        if (binding.TakesStream)
+        {
+            declaration["max_body_bytes"] = route.MaxBodyBytes;
+        }
+
         if (binding.Body is not null)
         {
             BodyType.Check(binding, _services?.Json?.Requests ?? RequestJson.Default, Mistakes);

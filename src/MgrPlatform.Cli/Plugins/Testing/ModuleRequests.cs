@@ -38,12 +38,13 @@ internal sealed class ModuleRequests(ModuleHost host, string module)
             ["key_kind"] = KeyKind ?? "full",
             ["may_write"] = KeyKind != "read_only",
             ["headers"] = body is null ? null : new JsonObject { ["content-type"] = "application/json" },
-            ["body_base64"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(body?.ToJsonString() ?? "")),
         };
         try
         {
-            var (status, bytes) = await host.RequestAsync(JsonElement.Parse(request.ToJsonString()), cancellationToken);
-            return (status, Encoding.UTF8.GetString(bytes));
+            var bytes = Encoding.UTF8.GetBytes(body?.ToJsonString() ?? "");
+            var response = await host.RequestAsync(JsonElement.Parse(request.ToJsonString()), bytes, cancellationToken);
+            using var reader = new StreamReader(response.Body);
+            return (response.Status, await reader.ReadToEndAsync(cancellationToken));
         }
         catch (CommandException denied) when (denied.Errno is Errno.AccessDenied or Errno.PermissionDenied)
         {

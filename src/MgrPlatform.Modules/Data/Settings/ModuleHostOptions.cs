@@ -139,6 +139,12 @@ public sealed record ModuleHostOptions
     /// <summary>Longest wait for commands in progress when a module is stopped. A reload waits until their deadline.</summary>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long a reload lets the old run finish its uploads and downloads, while that still handles all calls.</summary>
+    public TimeSpan StreamReloadTime { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>A stream without progress is aborted after this time, or after the module's command deadline if that is longer.</summary>
+    public TimeSpan StreamIdleTime { get; init; } = TimeSpan.FromSeconds(60);
+
     /// <summary>Replaces the time at which modules' work is due, for the tests of a module. Timeouts do not follow it.</summary>
     public Func<DateTimeOffset>? WorkClock { get; init; }
 

@@ -81,24 +81,26 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
     /// <param name="trigger">How the action log of <paramref name="module"/> names the request.</param>
     public async Task<T> ForwardAsync<T>(ModuleCalls caller, string module, string trigger, Func<Task<T>> forward)
     {
-        if (!FailsHeldChanges(caller.Plugin, env.Backend.Store))
-        {
-            return await forward();
-        }
-
-        var countBefore = actionLog.ObservedCount(module);
+        var throwIfHeld = WatchHeldChanges(caller, module, trigger);
         try
         {
             var result = await forward();
-            ThrowIfHeld();
+            throwIfHeld?.Invoke();
             return result;
         }
         catch (ModuleCallException error) when (error.Errno == -Errno.InputOutput)
         {
             // A handler that gets an error for a held change usually throws, and its caller would not learn the cause.
-            ThrowIfHeld();
+            throwIfHeld?.Invoke();
             throw;
         }
+    }
+
+    /// <returns>Throws if changes for the request were held back since this call. Null if the caller accepts that.</returns>
+    public Action? WatchHeldChanges(ModuleCalls caller, string module, string trigger)
+    {
+        var countBefore = actionLog.ObservedCount(module);
+        return FailsHeldChanges(caller.Plugin, env.Backend.Store) ? ThrowIfHeld : null;
 
         void ThrowIfHeld()
         {

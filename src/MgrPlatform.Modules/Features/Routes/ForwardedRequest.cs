@@ -1,9 +1,10 @@
+using System.Globalization;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
-using System.Text.Unicode;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using static MgrPlatform.Modules.Data.Basics.CallParameters;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
@@ -12,8 +13,7 @@ namespace MgrPlatform.Modules.Features.Routes;
 /// <summary>An HTTP request that a module such as <c>rest</c> forwards to another module: the parameters of <c>call_route</c>.</summary>
 internal sealed class ForwardedRequest
 {
-    public const int MaxBodySize = 8 << 20;
-
+    private const int MaxBodySize = 8 << 20;
     private const int MaxPathLength = 8192;
     private const int MaxAuditNameLength = 200;
 
@@ -22,11 +22,12 @@ internal sealed class ForwardedRequest
 
     private readonly Dictionary<string, string[]> _query = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _headers = new(StringComparer.Ordinal);
-    private byte[] _body;
 
+    /// <param name="body">Null if the parameters have it.</param>
     /// <exception cref="InvalidOperationException">A member has the wrong type.</exception>
-    public ForwardedRequest(JsonElement parameters)
+    public ForwardedRequest(JsonElement parameters, MessageBody? body)
     {
+        Parameters = parameters;
         Module = Text(parameters, "module");
         Method = Text(parameters, "method").ToUpperInvariant();
         Path = Text(parameters, "path");
@@ -40,8 +41,9 @@ internal sealed class ForwardedRequest
 
         MayWrite = Flag(parameters, "may_write");
         AuditName = OptionalText(parameters, "audit_name") is { } name ? ModuleText.Cut(name, MaxAuditNameLength) : null;
-        _body = Convert.FromBase64String(OptionalText(parameters, "body_base64") ?? "");
-        if (_body.Length > MaxBodySize || Path.Length > MaxPathLength)
+        Body = body ?? new MessageBody { Bytes = Convert.FromBase64String(OptionalText(parameters, "body_base64") ?? "") };
+        Length = Body.Pipe is null ? Body.Bytes.Length : parameters.TryGetProperty("length", out var length) ? length.GetInt64() : null;
+        if (Body.Bytes.Length > MaxBodySize || Path.Length > MaxPathLength)
         {
             throw new ModuleCallException(
                 -Errno.TooLong, $"a request's body may have {MaxBodySize >> 20} MiB, and its path {MaxPathLength} characters");
@@ -59,6 +61,13 @@ internal sealed class ForwardedRequest
 
         Array.ForEach(Credentials, name => _headers.Remove(name));
     }
+
+    public JsonElement Parameters { get; }
+
+    public MessageBody Body { get; set; }
+
+    /// <summary>The length of the body as it was sent; null for a stream of unknown length.</summary>
+    public long? Length { get; }
 
     public string Module { get; }
 
@@ -80,11 +89,19 @@ internal sealed class ForwardedRequest
     /// <summary>The client's name in the audit log; null if the request is not audited.</summary>
     public string? AuditName { get; }
 
+    /// <summary>Whose limits its streams count against.</summary>
+    public string Client => AuditName ?? $"caller '{Caller}'";
+
+    public string? FindHeader(string name) => _headers.GetValueOrDefault(name);
+
     /// <summary>Applies the charset that the client has declared, so that the SDKs need to read only UTF-8.</summary>
     /// <returns>The response for a body that cannot be decoded, or null.</returns>
     public RouteReply? ConvertToUtf8()
     {
-        if (_body.Length == 0 || !MediaTypeHeaderValue.TryParse(_headers.GetValueOrDefault("content-type"), out var type)
+        // Only a whole, plain body is text in that charset.
+        var isText = !Body.Bytes.IsEmpty && !_headers.ContainsKey("content-range")
+            && !RouteHeaderRules.IsEncoded(FindHeader("content-encoding"));
+        if (!isText || !MediaTypeHeaderValue.TryParse(FindHeader("content-type"), out var type)
             || type.CharSet?.Trim('"').ToLowerInvariant() is not { } charset || charset == "binary")
         {
             return null;
@@ -97,7 +114,7 @@ internal sealed class ForwardedRequest
 
         try
         {
-            _body = Encoding.UTF8.GetBytes(encoding.GetString(_body));
+            Body = new MessageBody { Bytes = Encoding.UTF8.GetBytes(encoding.GetString(Body.Bytes.Span)) };
         }
         catch (DecoderFallbackException)
         {
@@ -125,6 +142,11 @@ internal sealed class ForwardedRequest
             writer.WriteString("key_kind", KeyKind);
         }
 
+        if (match.Route.MaxBodyBytes is not null && Length is { } length)
+        {
+            _headers["content-length"] = length.ToString(CultureInfo.InvariantCulture);
+        }
+
         WriteTexts(writer, "params", match.Parameters);
         WriteTexts(writer, "headers", _headers.Select(static header => (header.Key, header.Value)));
         writer.WriteStartObject("query");
@@ -136,17 +158,6 @@ internal sealed class ForwardedRequest
         }
 
         writer.WriteEndObject();
-
-        // Escapes can make a text six times as long, which a large body has no room for.
-        if (_body.Length <= MaxBodySize / 4 && Utf8.IsValid(_body))
-        {
-            writer.WriteString("body", _body);
-        }
-        else
-        {
-            writer.WriteString("body", "");
-            writer.WriteBase64String("body_base64", _body);
-        }
     }
 
     private Encoding? StrictEncoding(string charset) => charset switch
@@ -162,7 +173,7 @@ internal sealed class ForwardedRequest
     /// <summary>A byte order mark overrides the charset. The reader does not decode, because it would then replace invalid bytes.</summary>
     private int FindCodePage(string charset)
     {
-        using var reader = new StreamReader(new MemoryStream(_body), Encoding.GetEncoding(charset));
+        using var reader = new StreamReader(Body.Open(), Encoding.GetEncoding(charset));
         reader.Peek();
         return reader.CurrentEncoding.CodePage;
     }

@@ -9,10 +9,9 @@ using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Features.Actions;
 using MgrPlatform.Modules.Features.Calls;
-using MgrPlatform.Modules.Runs.Logs;
 using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.Modules.Runs.Secrets;
-using Microsoft.Extensions.Logging;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Features.Routes;
@@ -21,6 +20,10 @@ namespace MgrPlatform.Modules.Features.Routes;
 internal sealed class RouteCalls(
     HostEnvironment env, ModuleDirectory modules, ActionTriggers triggers, ActionGate gate, TransactionWaits waits) : IHostFeature
 {
+    /// <summary>For a response to a caller that cannot read a stream.</summary>
+    private const int MaxCollectedBytes = 64 << 20;
+
+    private readonly StreamLimits _limits = new();
     private readonly RouteAudit _audit = new(entry => env.Backend.WriteClusterLog(entry), env.Time);
 
     public void Register(FeatureRegistry registry)
@@ -33,26 +36,45 @@ internal sealed class RouteCalls(
         });
         registry.Sections.Add(RouteDeclaration.Section);
         registry.Calls.AddPlanned("call_route", CallEffect.Change, Needs.CallRoutes, Plan);
-        registry.Request = async (parameters, cancellationToken) =>
-        {
-            var request = new ForwardedRequest(parameters);
-            var reply = await ForwardAsync(sender: null, FindModule(request), request, parameters, static _ => { }, cancellationToken);
-            return (reply.Status, reply.Body);
-        };
+        registry.Request = SendForToolAsync;
     }
 
-    /// <param name="caller">The module that forwards the request.</param>
-    private CallPlan Plan(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    /// <summary>A body is always a stream, so that it meets the limits that it would meet behind <c>rest</c>.</summary>
+    private async Task<ToolResponse> SendForToolAsync(JsonElement parameters, byte[] body, CancellationToken cancellationToken)
     {
-        var request = new ForwardedRequest(parameters);
+        var pipe = body.Length > 0 ? new BodyPipe() : null;
+        _ = pipe is null ? Task.CompletedTask : WholeBodies.WriteAsync(new MessageBody { Bytes = body }, pipe);
+        var request = new ForwardedRequest(parameters, new MessageBody { Pipe = pipe });
+        var reply = await ForwardAsync(sender: null, FindModule(request), request, static _ => { }, cancellationToken);
+        return new ToolResponse(reply.Status, reply.Headers, reply.Body.Open());
+    }
+
+    /// <summary>Plans the call of the module that forwards a request. The response has the form of that call: a frame or a line.</summary>
+    private CallPlan Plan(ModuleCalls caller, JsonElement parameters, MessageBody? body, CancellationToken cancellationToken)
+    {
+        var request = new ForwardedRequest(parameters, body);
         var agent = FindModule(request);
         return new CallPlan.Route(agent.Name, request.Method == "GET", async guardWrite =>
         {
             var reply = await waits.CallAsync(
                 waits.FindOuter(caller, parameters), agent, isQueued: true, schedule: null,
-                token => ForwardAsync(caller, agent, request, parameters, guardWrite, token), cancellationToken);
-            return reply.ToResult();
+                token => ForwardAsync(caller, agent, request, guardWrite, token), cancellationToken);
+            return body is not null ? reply.ToFrame() : reply.ToLine(await CollectAsync(reply, cancellationToken));
         });
+    }
+
+    private async Task<ReadOnlyMemory<byte>> CollectAsync(RouteReply reply, CancellationToken cancellationToken)
+    {
+        if (reply.Body.Pipe is not { } pipe)
+        {
+            return reply.Body.Bytes;
+        }
+
+        using var body = reply.Body;
+        return reply.IsEventStream
+            ? throw new ModuleCallException(-Errno.Invalid, "the response is an event stream, which this call cannot return")
+            : await WholeBodies.CollectAsync(pipe, MaxCollectedBytes, Timeout.InfiniteTimeSpan, env.Time, cancellationToken)
+            ?? throw new ModuleCallException(-Errno.TooLong, $"the response has more than {MaxCollectedBytes >> 20} MiB");
     }
 
     private ModuleAgent FindModule(ForwardedRequest request) =>
@@ -62,40 +84,72 @@ internal sealed class RouteCalls(
                 -Errno.NotFound, $"there is no module '{CallParameters.Line(request.Module)}', or it is not enabled");
 
     private async Task<RouteReply> ForwardAsync(
-        ModuleCalls? sender, ModuleAgent agent, ForwardedRequest request, JsonElement parameters, Action<string> guardWrite,
-        CancellationToken cancellationToken)
+        ModuleCalls? sender, ModuleAgent agent, ForwardedRequest request, Action<string> guardWrite, CancellationToken cancellationToken)
     {
-        var onlyReads = request.Method == "GET";
-        return await agent.Gate.CallAsync(
-            _ => onlyReads, SendAsync, () => throw new ModuleCallException(-Errno.TryAgain, agent.WhyUnavailable()), cancellationToken);
-
-        async Task<RouteReply> SendAsync(ModuleRun run)
+        RouteReply? reply = null;
+        RouteDeclaration? route = null;
+        while (await agent.Gate.CallAsync(OnlyReads, SendAsync, Refuse, cancellationToken) is null)
         {
+            // Outside the gate, because a slow client must not delay a reload.
+            var limit = (int)Math.Min(MessageBody.MaxWholeBytes, route!.MaxBodyBytes ?? long.MaxValue);
+            var pipe = request.Body.Pipe!;
+            if (request.Length > limit
+                || await WholeBodies.CollectAsync(pipe, limit, env.Options.StreamIdleTime, env.Time, cancellationToken) is not { } bytes)
+            {
+                return RouteProblems.TooLarge(route, limit);
+            }
+
+            request.Body = new MessageBody { Bytes = bytes };
+        }
+
+        return reply!;
+
+        // The gate may repeat such a request, which it could not do with a stream.
+        bool OnlyReads(ModuleRun run) => request is { Method: "GET", Body.Pipe: null };
+
+        RouteReply? Refuse()
+        {
+            reply?.Body.Dispose();
+            throw new ModuleCallException(-Errno.TryAgain, agent.WhyUnavailable());
+        }
+
+        // Returns null if the route needs a body whole that is still a stream.
+        async Task<RouteReply?> SendAsync(ModuleRun run)
+        {
+            reply?.Body.Dispose(); // The gate repeats the request, and nothing of that response has been sent.
+
             // Matched against the run that handles it: an upgrade may have changed the route's permission.
             var match = RouteMatch.Find(agent.Name, run.Declarations.All<RouteDeclaration>(), request.Method, request.Path);
-            Authorize(request, match.Route, guardWrite);
-            if (request.ConvertToUtf8() is { } refusal)
+            Authorize(request, route = match.Route, guardWrite);
+            var takesStream = RouteExchange.TakesStream(run, route);
+            if (request.Body.Pipe is not null && !takesStream)
             {
-                return refusal;
+                return null;
             }
 
-            if (sender is not null)
-            {
-                agent.ReceiveSecrets(sender.Agent, MessageTexts.Of(parameters));
-                Audit(sender.Agent, request, match.Route);
-            }
-
-            using var trigger = triggers.Begin(agent.Name, "route", match.Route.Name, $" by {request.Caller}");
-            var call = new QueuedCall("route", match.Route.Name, writer =>
-            {
-                request.Write(writer, match);
-                OuterTransactions.Write(writer, OuterTransactions.Read(parameters));
-            });
-            async Task<RouteReply> HandleAsync() => Read(agent, run, call.Handler, await run.CallAsync(call, cancellationToken));
-            return sender is null
-                ? await HandleAsync()
-                : await gate.ForwardAsync(sender, agent.Name, $"route '{match.Route.Name}'", HandleAsync);
+            var refusal = request.Length > route.MaxBodyBytes ? RouteProblems.TooLarge(route, route.MaxBodyBytes.Value)
+                : _limits.RefuseEarly(route, request) ?? (takesStream ? null : request.ConvertToUtf8());
+            return reply = refusal ?? await HandleAsync(sender, agent, run, request, match, cancellationToken);
         }
+    }
+
+    private Task<RouteReply> HandleAsync(
+        ModuleCalls? sender, ModuleAgent agent, ModuleRun run, ForwardedRequest request, RouteMatch match, CancellationToken token)
+    {
+        if (sender is not null)
+        {
+            agent.ReceiveSecrets(sender.Agent, MessageTexts.Of(request.Parameters).Concat(MessageTexts.Of(request.Body.Bytes)));
+            Audit(sender.Agent, request, match.Route);
+        }
+
+        var exchange = new RouteExchange(env, _limits, agent, run, request, match)
+        {
+            ThrowIfHeld = sender is null ? null : gate.WatchHeldChanges(sender, agent.Name, $"route '{match.Route.Name}'"),
+            InspectPart = sender is not null && request.Body.Pipe is not null && agent.TakesSecretsOf(sender.Agent)
+                ? agent.Secrets.ReceiveParts(sender.Agent.Secrets)
+                : null,
+        };
+        return exchange.RunAsync(triggers.Begin(agent.Name, "route", match.Route.Name, $" by {request.Caller}"), token);
     }
 
     private void Audit(ModuleAgent gateway, ForwardedRequest request, RouteDeclaration route)
@@ -129,31 +183,5 @@ internal sealed class RouteCalls(
         }
 
         guardWrite(subject);
-    }
-
-    /// <summary>The details of a failure go to the module's log, and not to the HTTP client.</summary>
-    private static RouteReply Read(ModuleAgent agent, ModuleRun run, HandlerName route, CallOutcome outcome)
-    {
-        if (outcome is { HasThrown: false, Failure: { Code: -Errno.TryAgain or -Errno.TimedOut } busy })
-        {
-            throw new ModuleCallException(busy.Code, busy.Status);
-        }
-
-        try
-        {
-            if (outcome.Failure is null)
-            {
-                var reply = RouteReply.Read(
-                    outcome.Response, text => agent.Log.Write(LogLevel.Warning, ModuleLog.ProtocolSource, $"the {route} {text}"));
-                return reply with { Release = outcome.Release };
-            }
-        }
-        catch (FormatException error)
-        {
-            run.Failures.Report(route, $"its response is invalid: {error.Message}");
-        }
-
-        throw new ModuleCallException(
-            -Errno.InputOutput, $"the {route} of module '{agent.Name}' failed; see 'ceph module logs {agent.Name}'");
     }
 }

@@ -32,7 +32,10 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
     /// <summary>The JSON Schema of the request's body, as JSON text.</summary>
     public string? BodySchema { get; private init; }
 
-    public string Name => $"{Method} {Path}";
+    /// <summary>Set if the route takes its body as a stream.</summary>
+    public long? MaxBodyBytes { get; private init; }
+
+    public string Name { get; } = $"{Method} {Path}";
 
     /// <summary>Two routes with the same shape would match the same requests.</summary>
     private string Shape => $"{Method} /{string.Join('/', Segments.Select(static segment => IsParameter(segment) ? "{}" : segment))}";
@@ -50,6 +53,11 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
     public JsonNode ToJson()
     {
         var json = new JsonObject { ["method"] = Method, ["path"] = Path, ["desc"] = Description, ["perm"] = Permission };
+        if (MaxBodyBytes is { } limit)
+        {
+            json["max_body_bytes"] = limit;
+        }
+
         if (BodySchema is not null)
         {
             json["body_schema"] = JsonNode.Parse(BodySchema);
@@ -83,6 +91,9 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
         var route = new RouteDeclaration(method, path, Text(json, "desc", where, ""), permission)
         {
             BodySchema = ReadSchema(json, where),
+            MaxBodyBytes = !TryGet(json, "max_body_bytes", out var limit) ? null
+                : Finite(limit) is >= 1 and var bytes && double.IsInteger(bytes) ? long.CreateSaturating(bytes)
+                : throw new FormatException($"'{where}max_body_bytes' must be a whole number above 0"),
         };
         RefuseDuplicates(route.Segments.Where(IsParameter), $"route '{route.Name}': the parameter");
         string[] asked = [permission, .. misspellings.CheckRoute(json, route.Name)];

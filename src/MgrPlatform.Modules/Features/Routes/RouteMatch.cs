@@ -42,9 +42,16 @@ internal sealed record RouteMatch(RouteDeclaration Route, string[] Segments)
     private static bool Precedes(RouteDeclaration first, RouteDeclaration second) =>
         string.CompareOrdinal(Precedence(first), Precedence(second)) < 0;
 
-    private static bool Fits(RouteDeclaration route, string[] segments) => route.Segments.Length == segments.Length
-        && route.Segments.Zip(segments).All(
-            static pair => RouteDeclaration.IsParameter(pair.First) ? pair.Second.Length > 0 : pair.First == pair.Second);
+    private static bool Fits(RouteDeclaration route, string[] segments)
+    {
+        var fits = route.Segments.Length == segments.Length;
+        for (var i = 0; fits && i < segments.Length; i++)
+        {
+            fits = RouteDeclaration.IsParameter(route.Segments[i]) ? segments[i].Length > 0 : route.Segments[i] == segments[i];
+        }
+
+        return fits;
+    }
 
     private static string Precedence(RouteDeclaration route) =>
         string.Concat(route.Segments.Select(static segment => RouteDeclaration.IsParameter(segment) ? '1' : '0'));

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.Modules.Features.Routes;
 
@@ -23,8 +24,19 @@ internal static class RouteProblems
             writer.WriteString("error", message);
             writer.WriteEndObject();
         });
-        return new RouteReply(status, new(StringComparer.Ordinal) { ["content-type"] = "application/problem+json" }, body.ToArray());
+        Dictionary<string, string> headers = new(StringComparer.Ordinal) { ["content-type"] = "application/problem+json" };
+        return new RouteReply(status, headers, new MessageBody { Bytes = body.ToArray() });
     }
+
+    public static RouteReply RetryLater(int status, string reason)
+    {
+        var reply = Of(status, $"{reason}; retry later");
+        reply.Headers["retry-after"] = "1";
+        return reply;
+    }
+
+    public static RouteReply TooLarge(RouteDeclaration route, long limit) =>
+        Of(413, $"the body of a request to '{route.Name}' may have at most {limit} bytes");
 
     /// <exception cref="FormatException">The response has the mark, but no message.</exception>
     public static RouteReply Complete(RouteReply reply)
@@ -36,7 +48,7 @@ internal static class RouteProblems
 
         try
         {
-            return Of(reply.Status, JsonElement.Parse(reply.Body).GetProperty("error").GetString() ?? "");
+            return Of(reply.Status, JsonElement.Parse(reply.Body.Bytes.Span).GetProperty("error").GetString() ?? "");
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException or KeyNotFoundException)
         {

@@ -1,4 +1,4 @@
-using System.Buffers.Text;
+using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
@@ -8,31 +8,27 @@ using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Findings;
 using MgrPlatform.Modules.Data.Tables;
 using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using static MgrPlatform.Modules.Data.Basics.DeclarationFields;
 
 namespace MgrPlatform.Modules.Features.Routes;
 
 /// <summary>A route's response, checked so that it cannot break the HTTP message that carries it.</summary>
 /// <param name="Headers">With lowercase names, and always with <c>content-type</c>.</param>
-internal sealed partial record RouteReply(int Status, Dictionary<string, string> Headers, byte[] Body)
+/// <param name="Body">Its holder disposes it.</param>
+internal sealed partial record RouteReply(int Status, Dictionary<string, string> Headers, MessageBody Body)
 {
-    private const int MaxBodySize = 64 << 20;
     private const int MaxHeaders = 64;
     private const int MaxHeaderLength = 4096;
 
-    /// <summary>More than the punctuation of one JSON member.</summary>
-    private const int MemberBytes = 8;
+    /// <summary>The length of the body; null for a stream of unknown length.</summary>
+    public long? Length { get; init; } = Body.Pipe is null ? Body.File?.Length ?? Body.Bytes.Length : null;
 
-    /// <summary>Frees the module's response, after which <see cref="Body"/> is invalid.</summary>
-    public Action? Release { get; init; }
+    public bool IsEventStream => Body.Pipe is not null && RouteHeaderRules.IsEventStream(Headers["content-type"]);
 
-    public byte[] Body { get => Encoded?.GetBytesFromBase64() ?? field; init; } = Body;
-
-    /// <summary>Valid base64 from the module, which is passed on without being decoded. It takes the place of the body.</summary>
-    private JsonElement? Encoded { get; init; }
-
+    /// <param name="body">Null if the response is a line, which has its body inside.</param>
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
-    public static RouteReply Read(JsonElement response, Action<string> warn)
+    public static RouteReply Read(JsonElement response, MessageBody? body, Action<string> warn)
     {
         if (response.ValueKind != JsonValueKind.Object)
         {
@@ -45,31 +41,41 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
             throw new FormatException("'status' must be a whole number from 200 to 599");
         }
 
-        var (body, encoded, contentType) = ReadBody(response, warn);
-        var length = encoded?.DecodedLength ?? body.Length;
-        if (length > MaxBodySize)
-        {
-            throw new FormatException($"its body has {length} bytes; at most {MaxBodySize >> 20} MiB are allowed");
-        }
-
+        var (bytes, contentType) = body is null ? ReadBody(response, warn) : ([], "application/octet-stream");
         var headers = ReadHeaders(response);
         headers.TryAdd("content-type", contentType);
-        return RouteProblems.Complete(new RouteReply((int)status.Value, headers, body) { Encoded = encoded?.Value });
-    }
-
-    /// <summary>The result of <c>call_route</c>.</summary>
-    public RpcReply ToResult()
-    {
-        var length = Encoded is { } encoded ? JsonMarshal.GetRawUtf8Value(encoded).Length : Base64.GetMaxEncodedToUtf8Length(Body.Length);
-        foreach (var (name, value) in Headers)
+        var reply = new RouteReply((int)status.Value, headers, body ?? new MessageBody { Bytes = bytes });
+        if (body?.Pipe is not null && headers.TryGetValue("content-length", out var text))
         {
-            length += name.Length + (2 * value.Length) + MemberBytes;
+            return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
+                ? reply with { Length = length }
+                : throw new FormatException("the header 'content-length' is not a number");
         }
 
-        return new RpcReply(Write) { MaxLength = length + (8 * MemberBytes), Release = Release };
+        return RouteProblems.Complete(reply);
     }
 
-    private void Write(Utf8JsonWriter writer)
+    /// <summary>The result of <c>call_route</c> as a frame.</summary>
+    public RpcReply ToFrame() => new(writer =>
+    {
+        WriteHead(writer);
+        if (Body.Pipe is not null && Length is { } length)
+        {
+            writer.WriteNumber("length", length);
+        }
+    })
+    {
+        Body = Body,
+    };
+
+    /// <summary>The result of <c>call_route</c> as a line.</summary>
+    public RpcReply ToLine(ReadOnlyMemory<byte> body) => new(writer =>
+    {
+        WriteHead(writer);
+        writer.WriteBase64String("body_base64", body.Span);
+    });
+
+    private void WriteHead(Utf8JsonWriter writer)
     {
         writer.WriteNumber("status", Status);
         writer.WriteStartObject("headers");
@@ -79,42 +85,25 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
         }
 
         writer.WriteEndObject();
-        writer.WritePropertyName("body_base64");
-        if (Encoded is { } encoded)
-        {
-            writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(encoded), skipInputValidation: true);
-        }
-        else
-        {
-            writer.WriteBase64StringValue(Body);
-        }
     }
 
-    private static (byte[] Body, (JsonElement Value, int DecodedLength)? Encoded, string ContentType) ReadBody(
-        JsonElement response, Action<string> warn)
+    private static (byte[] Body, string ContentType) ReadBody(JsonElement response, Action<string> warn)
     {
         if (TableReply.Find(response) is { } tables)
         {
-            return (JsonBytes.Write(tables.WriteObjects).ToArray(), null, "application/json");
+            return (JsonBytes.Write(tables.WriteObjects).ToArray(), "application/json");
         }
 
         if (response.TryGetProperty("json", out var json))
         {
             var rendered = TryGet(response, "findings", out var findings) ? RenderFindings(findings, json, warn) : null;
-            return (rendered ?? JsonMarshal.GetRawUtf8Value(json).ToArray(), null, "application/json");
+            return (rendered ?? JsonMarshal.GetRawUtf8Value(json).ToArray(), "application/json");
         }
 
         if (TryGet(response, "body_base64", out var encoded))
         {
-            var isText = encoded.ValueKind == JsonValueKind.String;
-            if (isText && Base64.IsValid(JsonMarshal.GetRawUtf8Value(encoded)[1..^1], out var length))
-            {
-                return ([], (encoded, length), "application/octet-stream");
-            }
-
-            // Some JSON writers escape '+' or '/'.
-            return isText && encoded.TryGetBytesFromBase64(out var bytes)
-                ? (bytes, null, "application/octet-stream")
+            return encoded.ValueKind == JsonValueKind.String && encoded.TryGetBytesFromBase64(out var bytes)
+                ? (bytes, "application/octet-stream")
                 : throw new FormatException("'body_base64' is not base64");
         }
 
@@ -124,7 +113,7 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
             text = body.ValueKind == JsonValueKind.String ? body.GetString()! : throw new FormatException("'body' is not a string");
         }
 
-        return (Encoding.UTF8.GetBytes(text), null, "text/plain; charset=utf-8");
+        return (Encoding.UTF8.GetBytes(text), "text/plain; charset=utf-8");
     }
 
     /// <returns>Null if they cannot be rendered. That does not fail the route, which may return any JSON.</returns>
@@ -132,8 +121,7 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
     {
         try
         {
-            var body = FindingsReply.RenderForRoute(findings, json);
-            return body.Length <= MaxBodySize ? body : throw new FormatException("they are too large");
+            return FindingsReply.RenderForRoute(findings, json);
         }
         catch (Exception error) when (error is FormatException or Commands.CommandException)
         {

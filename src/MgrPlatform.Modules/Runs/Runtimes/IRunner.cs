@@ -1,7 +1,9 @@
 using System.Text.Json;
 using MgrPlatform.Modules.Runs.Processes;
+using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.Modules.Runs.Runtimes.Sampling;
 using MgrPlatform.Modules.Runs.Sandbox;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.Modules.Runs.Runtimes;
 
@@ -51,9 +53,15 @@ public interface IRunner : IAsyncDisposable
 
     /// <summary>
     /// Sends a request. The reply fails with a ModuleCallException if the module refused or failed, or with an <see
-    /// cref="Rpc.RpcException"/> if the run ended first.
+    /// cref="RpcException"/> if the run ended first.
     /// </summary>
     RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters);
+
+    /// <summary>Sends a request with a body, which can be a stream only if the runner <see cref="TakesStreams"/>.</summary>
+    internal RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters, MessageBody body) =>
+        Begin(method, JsonBodies.Add(writeParameters, body));
+
+    bool TakesStreams => false;
 
     /// <summary>It keeps the module's concurrency by itself, and supports <c>start_within_ms</c>.</summary>
     bool QueuesRoutes => false;
@@ -63,7 +71,7 @@ public interface IRunner : IAsyncDisposable
     {
     }
 
-    /// <inheritdoc cref="Rpc.MessageFiles.PollLeftovers"/>
+    /// <inheritdoc cref="MessageFiles.PollLeftovers"/>
     internal long? PollLeftoverMessages(ProcessUsage? usage, TimeSpan now) => null;
 
     /// <summary>Sends a notification of the protocol; never waits.</summary>

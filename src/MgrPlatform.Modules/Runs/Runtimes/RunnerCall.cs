@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.Modules.Runs.Runtimes;
 
@@ -13,8 +14,15 @@ public sealed record RunnerCall(Task<JsonElement> Reply, Action Cancel)
     /// <summary>Completes <see cref="Reply"/> without a result, for a cancelled call that will get no response.</summary>
     public Action Forget { get; init; } = static () => { };
 
-    /// <summary>Lets the memory of the result be reused, which is optional. Nothing may read the result afterwards.</summary>
-    internal Action? ReleaseReply { get; init; }
+    /// <summary>Once <see cref="Reply"/> has succeeded, returns the body next to it, if any. The caller disposes that.</summary>
+    internal Func<MessageBody?>? ReadBody { get; init; }
+
+    /// <summary>Cancels a call whose result nobody will read. If that still comes, its stream is cancelled too.</summary>
+    internal void Abandon()
+    {
+        Cancel();
+        _ = Reply.ContinueWith(_ => ReadBody?.Invoke()?.Dispose(), TaskScheduler.Default);
+    }
 
     /// <summary>Waits for the response. If the token is cancelled first, notifies the module and throws.</summary>
     public async Task<JsonElement> WaitAsync(CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 
@@ -52,6 +53,18 @@ internal sealed class SecretMask(Func<IEnumerable<string>> optionValues)
                 secrets.Remove(secret);
             }
         }
+    }
+
+    /// <summary>Returns the same function for a stream, which gets its parts in order. Null if the sender has no secrets.</summary>
+    public Action<ReadOnlyMemory<byte>>? ReceiveParts(SecretMask sender)
+    {
+        var overlap = sender.Values.Select(Encoding.UTF8.GetByteCount).DefaultIfEmpty().Max();
+        byte[] recent = [];
+        return overlap == 0 ? null : part =>
+        {
+            recent = [.. recent.AsSpan(Math.Max(0, recent.Length - overlap)), .. part.Span];
+            Receive(sender, MessageTexts.Of(recent));
+        };
     }
 
     public bool IsIn(JsonNode? value) => value is JsonArray list ? list.Any(IsIn) : Apply($"{value}") != $"{value}";

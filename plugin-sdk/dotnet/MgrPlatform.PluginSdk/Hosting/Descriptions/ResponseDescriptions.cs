@@ -8,6 +8,8 @@ namespace MgrPlatform.PluginSdk.Hosting.Descriptions;
 /// <summary>The responses of one route: the schema for each status and media type. <c>rest</c> adds the problem details.</summary>
 internal sealed class ResponseDescriptions(TypeSchemas schemas)
 {
+    public const string Binary = "application/octet-stream";
+
     private const string Json = "application/json";
     private const string AnyMedia = "*/*";
 
@@ -15,6 +17,9 @@ internal sealed class ResponseDescriptions(TypeSchemas schemas)
 
     /// <summary>The route builds responses that its signature does not reveal.</summary>
     private bool _isOpen;
+
+    /// <summary>The schema of a binary body.</summary>
+    public static JsonObject Bytes => new() { ["type"] = "string", ["format"] = "binary" };
 
     public JsonObject Of(MethodInfo method)
     {
@@ -96,6 +101,14 @@ internal sealed class ResponseDescriptions(TypeSchemas schemas)
             return;
         }
 
+        if (FrameworkTypes.Is(result.Type, "Microsoft.AspNetCore.Http.IFileHttpResult"))
+        {
+            // The media type is known only when the route runs, and a conditional request gets other statuses.
+            Add("2XX", AnyMedia, Bytes);
+            Add("default", AnyMedia, []);
+            return;
+        }
+
         var responses = AspNetResponses.OfResult(result.Type);
         _isOpen |= responses.Count == 0;
         foreach (var (status, type, media) in responses)
@@ -147,7 +160,12 @@ internal sealed class ResponseDescriptions(TypeSchemas schemas)
         }
         else if (type == typeof(byte[]) || type == typeof(ReadOnlyMemory<byte>))
         {
-            Add(status, "application/octet-stream", new JsonObject { ["type"] = "string", ["format"] = "binary" });
+            Add(status, Binary, Bytes);
+        }
+        else if (type.IsAssignableTo(typeof(Stream)))
+        {
+            Add(status, Binary, Bytes);
+            Add("206", Binary, Bytes);
         }
         else
         {

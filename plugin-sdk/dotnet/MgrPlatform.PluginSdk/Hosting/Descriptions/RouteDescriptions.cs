@@ -78,6 +78,11 @@ internal static class RouteDescriptions
 
     private static JsonObject? DescribeBody(RouteBinding route, TypeSchemas inputs)
     {
+        if (route.TakesStream || route.Parameters.Exists(static one => one.Source == ParameterSource.Stream))
+        {
+            return new JsonObject { ["required"] = true, ["media"] = ResponseDescriptions.Binary, ["schema"] = ResponseDescriptions.Bytes };
+        }
+
         if (route.Body is not { } body)
         {
             var canReadAny = route.ExpectsBody && route.Parameters.Exists(static one => one.Type == typeof(RouteRequest));

@@ -27,7 +27,7 @@ internal sealed class ConfiguredJson
     public async Task<object?> ApplyAsync(object? returned, ReplyLimit limit, CancellationToken cancellationToken)
     {
         var response = returned as RouteResponse ?? new RouteResponse(200, returned);
-        if (response.Body is null or string or byte[] or ReadOnlyMemory<byte> or ResultFindings
+        if (response.Body is null or string or byte[] or ReadOnlyMemory<byte> or Stream or ResultFindings
             or ResultTable { NeedsRendering: true } or ResultTables)
         {
             return returned;
@@ -35,7 +35,7 @@ internal sealed class ConfiguredJson
 
         using var body = new ReplyBuffer(limit);
         await JsonSerializer.SerializeAsync(body, response.Body, Responses.SerializerOptions, cancellationToken).ConfigureAwait(false);
-        var written = new RouteResponse(response.Status, body.ToArray()) { Headers = { ["Content-Type"] = "application/json" } };
+        var written = new RouteResponse(response.Status, body.Written) { Headers = { ["Content-Type"] = "application/json" } };
         foreach (var (name, value) in response.Headers)
         {
             written.Headers[name] = value;

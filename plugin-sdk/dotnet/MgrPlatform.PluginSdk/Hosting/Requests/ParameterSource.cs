@@ -9,6 +9,9 @@ internal enum ParameterSource
     Query,
     Header,
     Body,
+
+    /// <summary>The body as it was sent.</summary>
+    Stream,
     Service,
 
     /// <summary>A source of ASP.NET Core that a route does not have, such as a form.</summary>

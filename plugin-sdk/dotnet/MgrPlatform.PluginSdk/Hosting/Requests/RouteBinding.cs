@@ -4,11 +4,12 @@ namespace MgrPlatform.PluginSdk.Hosting.Requests;
 internal sealed class RouteBinding
 {
     /// <exception cref="ModuleCallException">No request could give a parameter its value.</exception>
-    public RouteBinding(MethodCall call, string method, string path, ModuleServices? services)
+    public RouteBinding(MethodCall call, string method, ModuleRouteAttribute route, ModuleServices? services)
     {
         Call = call;
         ExpectsBody = method is not ("GET" or "DELETE");
-        PathNames = [.. path.Split('/').Where(static segment => segment is ['{', .., '}']).Select(static segment => segment[1..^1])];
+        TakesStream = route.MaxBodyBytes != 0;
+        PathNames = [.. route.Path.Split('/').Where(static segment => segment is ['{', .., '}']).Select(static segment => segment[1..^1])];
         Parameters = [.. call.Arguments.Select(argument => new RouteParameter(argument, this, services))];
         foreach (var parameter in Parameters)
         {
@@ -30,6 +31,8 @@ internal sealed class RouteBinding
 
     public bool ExpectsBody { get; }
 
+    public bool TakesStream { get; }
+
     public List<string> PathNames { get; }
 
     public List<RouteParameter> Parameters { get; }
@@ -44,16 +47,22 @@ internal sealed class RouteBinding
         var queried = Parameters.FindAll(static parameter => parameter.Source == ParameterSource.Query);
         var inferred = queried.FindAll(static parameter => parameter.Attribute is null);
         var readsRequest = Parameters.Exists(static parameter => parameter.Type == typeof(RouteRequest));
+        var readsBody = readsRequest || Body is not null || Parameters.Exists(static one => one.Source == ParameterSource.Stream);
         var unbound = PathNames.Find(name => !Parameters.Exists(one => one.Source == ParameterSource.Path && one.Name == name));
         if (unbound is not null && !readsRequest && (inferred.Count > 0 || Body is not null))
         {
             yield return $"{Call.Name} has no parameter for {{{unbound}}}, so that part of the path is ignored; name one '{unbound}'.";
         }
 
-        if (ExpectsBody && !readsRequest && Body is null && inferred.Find(static one => one.Argument.IsList) is { } list)
+        if (ExpectsBody && !readsBody && inferred.Find(static one => one.Argument.IsList) is { } list)
         {
             yield return $"{Call.Name} reads the list '{list.Name}' from the query, and ignores the body; "
                 + "choose with [FromQuery] or [FromBody].";
+        }
+
+        if (TakesStream && !readsBody)
+        {
+            yield return $"{Call.Name} has MaxBodyBytes, but ignores the body; add a parameter of the type Stream.";
         }
 
         if (queried.Find(one => queried.Exists(other => one.Name != other.Name && Spelling.Matches(one.Name, other.Name))) is { } twice)
@@ -64,11 +73,12 @@ internal sealed class RouteBinding
 
     private string? FindProblem(RouteParameter parameter, ModuleServices? services) => parameter.Source switch
     {
-        ParameterSource.Context => null,
+        ParameterSource.Context or ParameterSource.Stream => null,
         ParameterSource.Unsupported => $"{parameter.Attribute!.GetType().Name} is not supported; use separate parameters or a JSON body",
         ParameterSource.Service when parameter.Argument.IsRequired && services?.Has(parameter.Type, parameter.ServiceKey) != true =>
             $"{parameter.Type.Name} is not a service; register it in ConfigureServices",
         ParameterSource.Service => null,
+        ParameterSource.Body when TakesStream => "a route with MaxBodyBytes gets its body as a parameter of the type Stream",
         ParameterSource.Body => FindBodyProblem(parameter),
         _ when !parameter.IsText => $"{parameter.Type.Name} is neither a type with a TryParse method nor an array of one",
         ParameterSource.Path when !PathNames.Contains(parameter.Name) => $"the path has no {{{parameter.Name}}}",

@@ -23,6 +23,7 @@ internal sealed class RouteParameter
         Name = givenName ?? Name;
         var segment = FindSegment(route.PathNames, Name) ?? FindSegment(route.PathNames, givenName ?? argument.ParameterName);
         Source = BindingAttributes.SourceOf(Attribute?.GetType()) ?? InferSource(route, segment is not null, services);
+        Source = Source == ParameterSource.Body && Type == typeof(Stream) ? ParameterSource.Stream : Source;
         Name = Source switch
         {
             ParameterSource.Path => segment ?? Name,
@@ -58,6 +59,8 @@ internal sealed class RouteParameter
         {
             case ParameterSource.Service:
                 return services?.Find(Type, ServiceKey);
+            case ParameterSource.Stream:
+                return request.BodyStream;
             case ParameterSource.Body:
                 var body = request.ReadBody(Type, IsOptionalBody) ?? Argument.Default();
                 Argument.Validate(body, module);

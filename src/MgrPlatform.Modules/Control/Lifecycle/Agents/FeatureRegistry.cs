@@ -4,6 +4,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Lifecycle.Calls;
 using MgrPlatform.Modules.Control.Lifecycle.Stores;
 using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Runs.Declarations;
@@ -87,7 +88,7 @@ internal sealed class FeatureRegistry(ICallGuard guard)
     public Func<Plugin, string?> FindPackageVeto { get; set; } = static _ => null;
 
     /// <summary>Handles the parameters of <c>call_route</c> for an author's tools, which run no <c>rest</c> module.</summary>
-    public Func<JsonElement, CancellationToken, Task<(int Status, byte[] Body)>>? Request { get; set; }
+    public Func<JsonElement, byte[], CancellationToken, Task<ToolResponse>>? Request { get; set; }
 
     /// <summary>Awaited when the host stops, after <see cref="HostSignals.Stopping"/> and while the modules still run.</summary>
     public List<Func<Task>> BeforeDrain { get; } = [];

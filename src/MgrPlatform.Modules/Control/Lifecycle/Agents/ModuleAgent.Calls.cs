@@ -55,13 +55,15 @@ internal sealed partial class ModuleAgent
     /// <summary>Masks from now on those secrets of another module that it passes to this one.</summary>
     public void ReceiveSecrets(ModuleAgent sender, IEnumerable<string> texts)
     {
-        // A gateway such as rest writes audit records. A module must not blank out words in them by choosing its secrets.
-        var isGateway = Plugin?.Capabilities is { CallRoutes: true, IsUnrestricted: false };
-        if (sender != this && !isGateway)
+        if (TakesSecretsOf(sender))
         {
             Secrets.Receive(sender.Secrets, texts);
         }
     }
+
+    /// <summary>A gateway such as rest writes audit records. A module must not blank out words in them by choosing its secrets.</summary>
+    public bool TakesSecretsOf(ModuleAgent sender) =>
+        sender != this && Plugin?.Capabilities is not { CallRoutes: true, IsUnrestricted: false };
 
     private async Task<CommandResult> ExecuteAsync(
         ModuleRun run, CommandEntry entry, CommandRequest request, CancellationToken cancellationToken)

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
@@ -10,8 +10,8 @@ internal readonly record struct CallOutcome(JsonElement Response, CommandResult?
     /// <summary>The module's handler threw an exception, and the failure's status is its stack trace.</summary>
     public bool HasThrown { get; init; }
 
-    /// <inheritdoc cref="RunnerCall.ReleaseReply"/>
-    public Action? Release { get; init; }
+    /// <summary>The body next to the response of a route, if any. The caller disposes it.</summary>
+    public MessageBody? Body { get; init; }
 
     public static CallOutcome Failed(int errno, string status) => new(default, CommandResult.Failure(errno, status));
 }

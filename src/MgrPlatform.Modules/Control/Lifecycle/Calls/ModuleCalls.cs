@@ -9,6 +9,7 @@ using MgrPlatform.Modules.Runs.Runtimes;
 using MgrPlatform.Modules.Runs.Runtimes.Confined;
 using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using Microsoft.Extensions.Logging;
 using static MgrPlatform.Modules.Data.Basics.CallParameters;
 
@@ -35,7 +36,21 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
     /// <summary>It has connected with librados, so an outage of the storage can make it fail.</summary>
     public bool UsesStorage { get; set; }
 
-    public async ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
+    public RunStreams Streams { get; } = new();
+
+    public async ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken) =>
+        await Admit(method, parameters)(this, parameters, cancellationToken);
+
+    async ValueTask<RpcReply> IRpcHandler.CallAsync(
+        string method, JsonElement parameters, MessageBody body, CancellationToken cancellationToken)
+    {
+        Admit(method, parameters);
+        return features.Calls.WithBody.TryGetValue(method, out var handler)
+            ? await handler(this, parameters, body, cancellationToken)
+            : throw new ModuleCallException(-Errno.Invalid, $"'{method}' cannot have a body");
+    }
+
+    private CallHandler Admit(string method, JsonElement parameters)
     {
         if (!features.Calls.All.TryGetValue(method, out var call))
         {
@@ -60,7 +75,7 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
         }
 
         agent.Account.CountHostCall();
-        return await call.Handler(this, parameters, cancellationToken);
+        return call.Handler;
     }
 
     public void OnResponseSent(string method, JsonElement parameters) =>

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 
@@ -13,7 +15,19 @@ internal sealed record QueuedCall(string Method, string Name, Action<Utf8JsonWri
 
     public HandlerName Handler => new(Method, Name);
 
-    public void WriteParameters(Utf8JsonWriter writer, TimeSpan remaining, bool isPipelined)
+    /// <summary>The body of an HTTP request.</summary>
+    public MessageBody? Body { get; init; }
+
+    /// <summary>Its route takes a stream, so it needs no place in the queue, and an idle limit applies instead of the deadline.</summary>
+    public bool TakesStream { get; init; }
+
+    public RunnerCall SendTo(IRunner runner, TimeSpan remaining, bool isPipelined)
+    {
+        Action<Utf8JsonWriter> write = TakesStream ? Write : writer => WriteWithTimes(writer, remaining, isPipelined);
+        return Body is null ? runner.Begin(Method, write) : runner.Begin(Method, write, Body);
+    }
+
+    private void WriteWithTimes(Utf8JsonWriter writer, TimeSpan remaining, bool isPipelined)
     {
         Write(writer);
         writer.WriteNumber(

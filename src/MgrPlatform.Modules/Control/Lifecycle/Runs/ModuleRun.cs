@@ -232,7 +232,7 @@ internal sealed class ModuleRun
     {
         var call = new QueuedCall("command", request.Prefix, writer => CommandMessages.Write(writer, request, session));
         var outcome = await CallAsync(call, cancellationToken);
-        var result = outcome.Failure ?? Read(request, call.Handler, outcome.Response);
+        var result = outcome.Failure ?? CommandResponse.Read(this, request, call.Handler, outcome.Response);
 
         // The output is data and stays as it is; the status is a message.
         return result.Status.Length == 0
@@ -243,8 +243,8 @@ internal sealed class ModuleRun
     /// <summary>Sends a command or an HTTP request, after any that are queued. The caller has called <see cref="TryEnter"/>.</summary>
     public async Task<CallOutcome> CallAsync(QueuedCall request, CancellationToken cancellationToken)
     {
-        var limit = Limits.CommandDeadline;
-        if (_permits.Wait(0, CancellationToken.None))
+        var limit = request.TakesStream ? Timeout.InfiniteTimeSpan : Limits.CommandDeadline;
+        if (request.TakesStream || _permits.Wait(0, CancellationToken.None))
         {
             return await SendAsync(request, limit, isPipelined: false, cancellationToken);
         }
@@ -361,7 +361,11 @@ internal sealed class ModuleRun
 
     private void Finish(long id, bool isPipelined)
     {
-        _inFlight.TryRemove(id, out _);
+        if (!_inFlight.TryRemove(id, out _))
+        {
+            return; // A route that takes a stream has no permit.
+        }
+
         if (isPipelined)
         {
             _pipeline!.Leave();
@@ -376,8 +380,8 @@ internal sealed class ModuleRun
     {
         var id = Interlocked.Increment(ref _lastCommand);
         var command = new CommandInFlight(request.Name, _time.GetTimestamp(), CommitTime);
-        _inFlight[id] = command;
-        var call = _runner.Begin(request.Method, writer => request.WriteParameters(writer, remaining, isPipelined));
+        _ = request.TakesStream || _inFlight.TryAdd(id, command);
+        var call = request.SendTo(_runner, remaining, isPipelined);
         if (call.IsUnsent)
         {
             Finish(id, isPipelined);
@@ -396,11 +400,11 @@ internal sealed class ModuleRun
             (request.Method == "route" ? _pipeline : null)?.NoteResponse();
             _account.CountCall(_time.GetElapsedTime(command.Started));
             _log.UnknownMembers.CheckResult(request.Method, reply);
-            return new CallOutcome(reply) { Release = call.ReleaseReply };
+            return new CallOutcome(reply) { Body = call.ReadBody?.Invoke() };
         }
         catch (TimeoutException)
         {
-            call.Cancel();
+            call.Abandon();
             LogOverdue(command);
             return TimedOut(
                 request, Limits.CommandDeadline,
@@ -409,8 +413,12 @@ internal sealed class ModuleRun
         }
         catch (OperationCanceledException)
         {
-            call.Cancel();
+            call.Abandon();
             return CallOutcome.Failed(Errno.Canceled, "the client cancelled the command");
+        }
+        catch (ModuleCallException) when (request.Body?.Pipe?.Failure is { Errno: not -Errno.Canceled } aborted)
+        {
+            return CallOutcome.Failed(aborted.Errno, aborted.Message); // The handler is not at fault for an incomplete body.
         }
         catch (ModuleCallException error)
         {
@@ -464,32 +472,6 @@ internal sealed class ModuleRun
     {
         Failures.Report(new HandlerName("notification", type), error.Message, error.Traceback);
         Crashed?.Invoke("notify", error.Traceback is { Length: > 0 } trace ? trace : error.Message);
-    }
-
-    private CommandResult Read(CommandRequest request, HandlerName handler, JsonElement response)
-    {
-        var text = $"module '{_plugin.Name}' returned an invalid result for '{request.Prefix}'";
-        try
-        {
-            var terminal = ClientTerminal.Of(request.Command);
-            if (CommandMessages.Read(response, request.Format, _plugin.IsCephPlugin, terminal, Calls?.Agent) is { } result)
-            {
-                if (CommandMessages.FindFailure(response) is { } failure)
-                {
-                    Failures.Report(handler, failure, result.Status);
-                }
-
-                return result;
-            }
-        }
-        catch (Exception error) when (error is FormatException or Commands.CommandException)
-        {
-            var what = response.TryGetProperty("findings", out _) ? "invalid findings" : "an invalid table";
-            text = $"module '{_plugin.Name}' returned {what} for '{request.Prefix}': {error.Message}";
-        }
-
-        Failures.Report(handler, text);
-        return CommandResult.Failure(Errno.Invalid, text);
     }
 
     private sealed record CommandInFlight(string Prefix, long Started, TimeSpan CommitTime)

@@ -76,7 +76,9 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
                 PairChanges.Send(runner, PairChanges.Store, remaining!);
             }
 
-            var declarations = DeclarationReader.Read(await call.WaitAsync(deadline.Token), shared.Features.Sections);
+            var declared = await call.WaitAsync(deadline.Token);
+            var declarations = DeclarationReader.Read(declared, shared.Features.Sections);
+            start.Warnings.AddRange(runner.TakesStreams ? [] : JsonBodies.FindStreamedRoutes(declared));
             if (purpose != RunPurpose.Standby && declarations.CanRun
                 && PageRules.FindMismatch(start.Plugin.Manifest?.Pages ?? [], declarations.Commands) is { } mismatch)
             {

@@ -190,6 +190,10 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
             return new ModuleInput.RunUnable(order.Run, declarations.Reason);
         }
 
+        // Until this load is reported, the predecessor handles every call.
+        var streams = HasPredecessor ? agent.Current?.Calls?.Streams : null;
+        await (streams?.GiveTimeAsync(shared.Env.Options.StreamReloadTime, shared.Env.Time, cancellationToken) ?? Task.CompletedTask);
+
         // The outage or the write may have begun during the load.
         if (FindWhyPredecessorStays() is { } refusal)
         {

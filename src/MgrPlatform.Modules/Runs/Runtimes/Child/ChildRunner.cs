@@ -12,6 +12,7 @@ using MgrPlatform.Modules.Runs.Runtimes.Sampling;
 using MgrPlatform.Modules.Runs.Runtimes.Sharing;
 using MgrPlatform.Modules.Runs.Sandbox;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Runs.Runtimes.Child;
@@ -118,11 +119,18 @@ internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles 
 
     public bool QueuesRoutes => launch.Start.Plugin.Language == PluginLanguage.Python;
 
-    public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters)
+    public bool TakesStreams => _connection!.TakesFrames;
+
+    public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters) => Begin(method, writeParameters, body: null);
+
+    RunnerCall IRunner.Begin(string method, Action<Utf8JsonWriter> writeParameters, MessageBody body) =>
+        TakesStreams ? Begin(method, writeParameters, body) : Begin(method, JsonBodies.Add(writeParameters, body));
+
+    private RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters, MessageBody? body)
     {
         RunnerCall Send() => Confinement is { } confinement
-            ? ConfinedReplies.Begin(_connection!, method, writeParameters, confinement)
-            : _connection!.Begin(method, writeParameters);
+            ? ConfinedReplies.Check(_connection!.Begin(method, writeParameters, body), method, confinement)
+            : _connection!.Begin(method, writeParameters, body);
         var call = _process is SharedTenant tenant ? tenant.Track(method, Send) : Send();
         return launch.Start.Plugin.Language switch
         {
@@ -188,6 +196,10 @@ internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles 
         return await launch.Start.Calls.CallAsync(method, parameters, cancellationToken);
     }
 
+    ValueTask<RpcReply> IRpcHandler.CallAsync(
+        string method, JsonElement parameters, MessageBody body, CancellationToken cancellationToken) =>
+        launch.Start.Calls.CallAsync(method, parameters, body, cancellationToken); // The connection takes no frame before 'hello'.
+
     void IRpcHandler.Notify(string method, JsonElement parameters)
     {
         if (_hello.Task.IsCompleted)
@@ -252,6 +264,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles 
         }
 
         files.IsAccepted = CallParameters.Flag(parameters, "message_files");
+        _connection!.TakesFrames = CallParameters.Flag(parameters, "frames");
         _hello.TrySetResult(parameters);
         return static writer => writer.WriteNumber("protocol", Protocol);
     }

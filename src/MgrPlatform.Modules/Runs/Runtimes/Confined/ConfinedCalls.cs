@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using MgrPlatform.Modules.Runs.Sandbox;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using static MgrPlatform.Modules.Data.Basics.CallParameters;
 
 namespace MgrPlatform.Modules.Runs.Runtimes.Confined;
@@ -43,6 +44,10 @@ internal sealed class ConfinedCalls(IRpcHandler calls, Confinement confinement) 
 
         return calls.CallAsync(method, parameters, cancellationToken);
     }
+
+    ValueTask<RpcReply> IRpcHandler.CallAsync(
+        string method, JsonElement parameters, MessageBody body, CancellationToken cancellationToken) =>
+        calls.CallAsync(method, parameters, body, cancellationToken); // Only call_route has a body, and the sandbox does not limit it.
 
     public void Notify(string method, JsonElement parameters)
     {

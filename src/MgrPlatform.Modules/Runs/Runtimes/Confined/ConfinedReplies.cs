@@ -12,12 +12,9 @@ internal static class ConfinedReplies
 {
     private const string Pickle = "pickle";
 
-    /// <summary>Sends a request to a confined runner.</summary>
-    public static RunnerCall Begin(RpcConnection connection, string method, Action<Utf8JsonWriter> writeParameters, Confinement confinement)
-    {
-        var call = connection.Begin(method, writeParameters);
-        return call with { Reply = CheckAsync(call.Reply, method, confinement) };
-    }
+    /// <summary>Checks the response to a request that was sent to a confined runner.</summary>
+    public static RunnerCall Check(RunnerCall call, string method, Confinement confinement) =>
+        call with { Reply = CheckAsync(call.Reply, method, confinement) };
 
     /// <summary>Unpickling runs code, so a pickle would let a sandboxed module run code in the module that receives it.</summary>
     /// <param name="plain">The member that has the same data as JSON, if JSON can express it.</param>

@@ -6,6 +6,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using MgrPlatform.PluginSdk.Runner;
 
 namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
@@ -14,7 +15,7 @@ namespace MgrPlatform.Modules.Runs.Runtimes.DotNet;
 /// A module inside the host, in a collectible load context. A context that fails to unload is reported by name.
 /// docs/reference/runtimes.md lists the faults that it cannot isolate (stack overflow, exit, memory use).
 /// </summary>
-internal sealed class HostedRunner : IRunner, IHostChannel
+internal sealed class HostedRunner : IRunner, IHostChannel, IBodyChannel
 {
     private const int UnloadChecks = 20;
     private static readonly TimeSpan UnloadCheckInterval = TimeSpan.FromMilliseconds(100);
@@ -55,7 +56,14 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         }
     }
 
-    public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters)
+    public bool TakesStreams => true;
+
+    public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters) => Begin(method, writeParameters, bodies: null);
+
+    RunnerCall IRunner.Begin(string method, Action<Utf8JsonWriter> writeParameters, MessageBody body) =>
+        Begin(method, writeParameters, new RouteBodies(body));
+
+    private RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters, RouteBodies? bodies)
     {
         var instance = _instance;
         if (instance is null || _ended.Task.IsCompleted)
@@ -72,7 +80,10 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         });
         var cancel = new CancellationTokenSource(); // Not disposed: it has no timer, and may be cancelled after the answer.
         // Run on the thread pool, so that a CPU-bound module does not block the caller's thread.
-        return new RunnerCall(Task.Run(() => HandleAsync(instance, method, parameters, cancel.Token)), cancel.Cancel);
+        return new RunnerCall(Task.Run(() => HandleAsync(instance, method, parameters, bodies, cancel.Token)), cancel.Cancel)
+        {
+            ReadBody = () => bodies?.Response,
+        };
     }
 
     public void Notify(string method, Action<Utf8JsonWriter> writeParameters) =>
@@ -128,6 +139,16 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         }
     }
 
+    async ValueTask<(JsonElement Result, MessageBody Body)> IBodyChannel.CallAsync(
+        string method, JsonObject parameters, MessageBody body, CancellationToken cancellationToken)
+    {
+        var result = await _start.Calls.CallAsync(method, Parse(writer => parameters.WriteTo(writer)), body, cancellationToken);
+
+        // The response may have arrived on the thread that reads another module's connection.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        return (Parse(result.WriteTo), result.Body!);
+    }
+
     void IHostChannel.Notify(string method, JsonObject parameters) =>
         _start.Calls.Notify(method, Parse(writer => parameters.WriteTo(writer)));
 
@@ -156,9 +177,9 @@ internal sealed class HostedRunner : IRunner, IHostChannel
     }
 
     private static async Task<JsonElement> HandleAsync(
-        ModuleInstance instance, string method, JsonElement parameters, CancellationToken cancellationToken)
+        ModuleInstance instance, string method, JsonElement parameters, RouteBodies? bodies, CancellationToken cancellationToken)
     {
-        var result = await instance.HandleAsync(method, parameters, cancellationToken)
+        var result = await instance.HandleAsync(method, parameters, bodies, cancellationToken)
             ?? throw new ModuleCallException(-38, $"the module does not implement {method}");
         return Parse(writer => result.WriteTo(writer));
     }

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
@@ -8,6 +10,10 @@ public interface IRpcHandler
     /// <summary>Handles a request.</summary>
     /// <exception cref="PluginSdk.ModuleCallException">The call is refused or failed; its errno and message form the response.</exception>
     ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken);
+
+    /// <summary>Handles a request that came in a frame.</summary>
+    internal ValueTask<RpcReply> CallAsync(string method, JsonElement parameters, MessageBody body, CancellationToken cancellationToken) =>
+        throw new PluginSdk.ModuleCallException(-Errno.Invalid, $"'{method}' cannot have a body");
 
     /// <summary>Takes a notification. Must not block.</summary>
     void Notify(string method, JsonElement parameters);

@@ -79,20 +79,17 @@ internal sealed class MessageFiles : IDisposable
     /// <exception cref="ModuleCallException">It is missing, too large or not JSON.</exception>
     public (JsonElement Value, int Length) Take(string path)
     {
-        if (!IsRunnerFile(path))
-        {
-            throw new ModuleCallException(-Errno.Invalid, "the file of a message must be in the directory 'message_dir'");
-        }
-
+        using var file = Open(path);
         try
         {
-            var json = Read(path);
+            var json = GC.AllocateUninitializedArray<byte>((int)Math.Min(file.Length, _limits.FileBytes));
+            file.ReadExactly(json);
             LargeGarbage.Note(json.Length);
             return (Parse(json), json.Length);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (IOException error)
         {
-            throw new ModuleCallException(-Errno.InputOutput, $"the manager cannot read the file of a message: {error.Message}");
+            throw Unreadable(error);
         }
         catch (JsonException error)
         {
@@ -101,6 +98,33 @@ internal sealed class MessageFiles : IDisposable
         catch (OutOfMemoryException)
         {
             throw new ModuleCallException(-Errno.TooLong, "the manager has too little memory for this message; pass less data");
+        }
+    }
+
+    /// <summary>Opens a file that the runner has written, and deletes its name.</summary>
+    /// <exception cref="ModuleCallException">It is missing or too large.</exception>
+    public FileStream Open(string path)
+    {
+        if (!IsRunnerFile(path))
+        {
+            throw new ModuleCallException(-Errno.Invalid, "the file of a message must be in the directory 'message_dir'");
+        }
+
+        try
+        {
+            var file = UntrustedFile.OpenRead(path);
+            if (file.Length is var length && length > _limits.FileBytes)
+            {
+                file.Dispose();
+                throw new ModuleCallException(
+                    -Errno.TooLong, $"a message of {length} bytes is above the manager's limit of {_limits.FileBytes}; pass less data");
+            }
+
+            return file;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw Unreadable(error);
         }
         finally
         {
@@ -123,6 +147,9 @@ internal sealed class MessageFiles : IDisposable
 
     /// <summary>The owner of the run's directory removes the files in it.</summary>
     public void Dispose() => StateFolder.RemoveLeftover(_diskFolder);
+
+    private static ModuleCallException Unreadable(Exception error) =>
+        new(-Errno.InputOutput, $"the manager cannot read the file of a message: {error.Message}");
 
     /// <summary>It never opens an existing name, which a sandboxed runner could have made a link to one of the host's files.</summary>
     private static string WriteNew(string path, Action<Stream> write)
@@ -159,21 +186,6 @@ internal sealed class MessageFiles : IDisposable
         {
             return null;
         }
-    }
-
-    private byte[] Read(string path)
-    {
-        using var file = UntrustedFile.OpenRead(path);
-        var length = file.Length;
-        if (length > _limits.FileBytes)
-        {
-            throw new ModuleCallException(
-                -Errno.TooLong, $"a message of {length} bytes is above the manager's limit of {_limits.FileBytes}; pass less data");
-        }
-
-        var json = GC.AllocateUninitializedArray<byte>((int)length);
-        file.ReadExactly(json);
-        return json;
     }
 
     private JsonElement Parse(byte[] json)

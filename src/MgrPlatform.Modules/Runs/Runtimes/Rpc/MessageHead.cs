@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.PluginSdk.Runner;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
@@ -49,13 +49,15 @@ internal readonly record struct MessageHead(long? Id, string? Method, string Mem
         return ToLine(value);
     }
 
-    public LineBuffer ToPooledLine(Action<Utf8JsonWriter> writeValue, int maxValueLength)
+    /// <summary>A message frame up to its data.</summary>
+    public LineBuffer ToFrame(Action<Utf8JsonWriter> writeValue, uint stream, int dataLength)
     {
-        var line = new LineBuffer(maxValueLength + MaxLength);
-        Encoding.ASCII.GetBytes(Format(), line);
-        JsonBytes.WriteTo(line, writeValue);
-        line.Write(LineEnd);
-        return line;
+        var frame = FrameHeader.Reserve(Outbox.ShortBytes - FrameHeader.Bytes);
+        Encoding.ASCII.GetBytes(Format(), frame);
+        JsonBytes.WriteTo(frame, writeValue);
+        frame.Write(LineEnd);
+        new FrameHeader(FrameKind.Message, stream, frame.Length - FrameHeader.Bytes, dataLength).WriteTo(frame);
+        return frame;
     }
 
     public byte[] ToFileLine(string path) => (this with { Member = Member + FileSuffix }).ToLine(writer => writer.WriteStringValue(path));

@@ -5,7 +5,7 @@ using System.Threading.Channels;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.PluginSdk.Runner;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
@@ -21,6 +21,7 @@ internal sealed class Outbox(RpcLimits limits, MessageFiles? files, Action onOve
     private const int BatchBytes = 32 * 1024;
 
     private readonly ByteBudget _buffered = new(limits.BufferBytes);
+    private readonly ByteBudget _streamed = new(limits.BufferBytes);
     private readonly ByteBudget _backlog = new(limits.OutboxBytes);
     private readonly Channel<OutgoingLine> _lines = Channel.CreateBounded<OutgoingLine>(new BoundedChannelOptions(limits.OutboxMessages)
     {
@@ -30,6 +31,27 @@ internal sealed class Outbox(RpcLimits limits, MessageFiles? files, Action onOve
         // The sender's thread writes the message if the socket has room, because waking another thread costs more than the write.
         AllowSynchronousContinuations = true,
     });
+
+    /// <summary>The streams of this connection, whose frames it queues.</summary>
+    public StreamTable Streams => LazyInitializer.EnsureInitialized(ref field, () => new StreamTable(SendStreamFrame, isHost: true));
+
+    /// <summary>Queues a message as a line or, if it has a body, as a frame.</summary>
+    /// <exception cref="ModuleCallException">The message is not sent, because it is too large or too much is unread.</exception>
+    public void Send(MessageHead head, RpcReply value, Action? onWritten = null)
+    {
+        if (value.Body is not { } body)
+        {
+            Send(head, value.WriteTo, onWritten, value.Descriptor);
+        }
+        else if (body.Pipe is { } pipe)
+        {
+            Streams.Send(pipe, stream => SendFrame(head, value.WriteTo, stream, MessageBody.Empty, onWritten));
+        }
+        else
+        {
+            SendFrame(head, value.WriteTo, stream: 0, body, onWritten);
+        }
+    }
 
     /// <summary>Queues a message. It never waits for the runner.</summary>
     /// <param name="onWritten">Called when the message has left the queue.</param>
@@ -64,25 +86,16 @@ internal sealed class Outbox(RpcLimits limits, MessageFiles? files, Action onOve
     }
 
     /// <summary>Queues the response to a request.</summary>
-    /// <exception cref="ModuleCallException">As for <see cref="Send"/>.</exception>
+    /// <exception cref="ModuleCallException">It is not sent, because it is too large or too much is unread.</exception>
     public void SendResult(long id, RpcReply reply, Action onWritten)
     {
-        if (reply.MaxLength is { } length && MessageHead.Fits(length, limits.MessageBytes))
-        {
-            var head = MessageHead.Result(id);
-            var line = head.ToPooledLine(reply.WriteTo, length);
-            reply.Release?.Invoke();
-            EnqueueLine(head, new OutgoingLine(line.Written, reply.Descriptor, _backlog, onWritten) { Buffer = line }, line.Length);
-            return;
-        }
-
         if (reply.LargeValue is { } json && files is { IsAccepted: false } && !MessageHead.Fits(json.Length, limits.MessageBytes))
         {
             var path = TryWriteFile(MessageHead.Result(id), json.Length, file => file.Write(json.Span), isRequired: true);
             reply = new RpcReply(writer => writer.WriteString("path", path));
         }
 
-        Send(MessageHead.Result(id), reply.WriteTo, onWritten, reply.Descriptor);
+        Send(MessageHead.Result(id), reply, onWritten);
     }
 
     /// <summary>Refuses further messages. Those that are queued are still written.</summary>
@@ -119,21 +132,49 @@ internal sealed class Outbox(RpcLimits limits, MessageFiles? files, Action onOve
     {
         var length = 0;
         while (_lines.Reader.TryPeek(out var line)
-            && (batch.Count == 0 || (length + line.Bytes.Length <= BatchBytes && (line.Descriptor ?? batch[0].Descriptor) is null)))
+            && (batch.Count == 0 || (length + line.Length <= BatchBytes && (line.Descriptor ?? batch[0].Descriptor) is null)))
         {
             _lines.Reader.TryRead(out _);
             batch.Add(line);
-            length += line.Bytes.Length;
+            length += line.Length;
         }
 
         return length;
+    }
+
+    private void SendFrame(MessageHead head, Action<Utf8JsonWriter> writeValue, uint stream, MessageBody body, Action? onWritten)
+    {
+        var frame = head.ToFrame(writeValue, stream, body.Bytes.Length);
+        if ((long)frame.Length + body.Bytes.Length is var length && length > limits.MessageBytes)
+        {
+            throw new ModuleCallException(-Errno.TooLong, $"a message of {length} bytes is above the limit of {limits.MessageBytes}");
+        }
+
+        // A large body is written from its own memory, because a copy would cost more than a second write.
+        var isCopied = length <= BatchBytes;
+        frame.Write(isCopied ? body.Bytes.Span : []);
+        var line = new OutgoingLine(frame.Written, null, _backlog, onWritten) { Buffer = frame, Body = isCopied ? null : body };
+        EnqueueLine(head, line, line.Length);
+    }
+
+    /// <summary>The credit of all streams together can exceed the backlog, although the runner reads as fast as it can.</summary>
+    private void SendStreamFrame(LineBuffer frame)
+    {
+        if (_streamed.TryTake(frame.Length))
+        {
+            Enqueue(new OutgoingLine(frame.Written, null, _streamed, null) { Buffer = frame });
+        }
+        else
+        {
+            onOverflow();
+        }
     }
 
     private void EnqueueLine(MessageHead head, OutgoingLine line, int valueLength)
     {
         if (valueLength > ShortBytes && !head.IsNotification && !head.IsError)
         {
-            Reserve(head, line.Bytes.Length);
+            Reserve(head, line.Length);
             Enqueue(line with { Budget = _buffered });
         }
         else
@@ -144,7 +185,7 @@ internal sealed class Outbox(RpcLimits limits, MessageFiles? files, Action onOve
 
     private void EnqueueToBacklog(OutgoingLine line)
     {
-        if (_backlog.TryTake(line.Bytes.Length))
+        if (_backlog.TryTake(line.Length))
         {
             Enqueue(line);
         }

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using MgrPlatform.Linux;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
@@ -14,17 +15,32 @@ internal readonly record struct OutgoingLine(ReadOnlyMemory<byte> Bytes, SafeHan
     /// <summary>The pooled memory that holds <see cref="Bytes"/>, if any.</summary>
     public IDisposable? Buffer { get; init; }
 
+    /// <summary>The data of a frame, if that is not in <see cref="Bytes"/>. Such a frame is too long for a batch.</summary>
+    public MessageBody? Body { get; init; }
+
+    public int Length => Bytes.Length + (Body?.Bytes.Length ?? 0);
+
     /// <summary>Call it when the line has been written.</summary>
     public void Finish()
     {
         Buffer?.Dispose();
-        Budget.Release(Bytes.Length);
+        Body?.Dispose();
+        Budget.Release(Length);
         OnWritten?.Invoke();
     }
 
-    public ValueTask WriteAsync(Stream stream, CancellationToken cancellationToken) => Descriptor is null
-        ? stream.WriteAsync(Bytes, cancellationToken)
-        : WriteWithDescriptorAsync((NetworkStream)stream, Descriptor, cancellationToken);
+    public ValueTask WriteAsync(Stream stream, CancellationToken cancellationToken) => this switch
+    {
+        { Descriptor: { } descriptor } => WriteWithDescriptorAsync((NetworkStream)stream, descriptor, cancellationToken),
+        { Body: { } body } => WriteWithBodyAsync(stream, body, cancellationToken),
+        _ => stream.WriteAsync(Bytes, cancellationToken),
+    };
+
+    private async ValueTask WriteWithBodyAsync(Stream stream, MessageBody body, CancellationToken cancellationToken)
+    {
+        await stream.WriteAsync(Bytes, cancellationToken);
+        await stream.WriteAsync(body.Bytes, cancellationToken);
+    }
 
     private async ValueTask WriteWithDescriptorAsync(NetworkStream stream, SafeHandle descriptor, CancellationToken cancellationToken)
     {

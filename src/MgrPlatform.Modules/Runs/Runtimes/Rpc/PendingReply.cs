@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
@@ -11,8 +12,8 @@ internal sealed class PendingReply(bool isRoute)
 {
     public bool IsRoute => isRoute;
 
-    /// <summary>The pooled memory that holds the result, if any.</summary>
-    public IDisposable? Memory { get; set; }
+    /// <summary>Set before the result, if that came in a frame.</summary>
+    public MessageBody? Body { get; set; }
 
     /// <summary>Never runs the continuation on this thread, so the caller may hold a lock.</summary>
     public void Fail(Exception error) => _ = isRoute ? ThreadPool.QueueUserWorkItem(_ => TrySetException(error)) : TrySetException(error);

@@ -7,13 +7,14 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using MgrPlatform.PluginSdk.Runner;
 using MgrPlatform.Threading;
 
 namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
 /// <summary>
-/// JSON-RPC 2.0, one message per line, both directions over one stream (plugin-sdk/protocol, section 1). Every queue and length has a
+/// JSON-RPC 2.0 in lines and frames, both directions over one stream (plugin-sdk/protocol, section 1). Every queue and length has a
 /// bound; exceeding one affects this connection only.
 /// </summary>
 public sealed class RpcConnection : IAsyncDisposable
@@ -21,7 +22,6 @@ public sealed class RpcConnection : IAsyncDisposable
     internal const int ParseError = -32700;
     internal const int MethodNotFound = -32601;
     internal const int InvalidParams = -32602;
-    private const string JsonTypeError = "System.Text.Json.Rethrowable"; // JsonElement's Source for a value of another type.
     internal const int CallFailed = -32000;
 
     private const int ReadBytes = 64 * 1024;
@@ -35,7 +35,7 @@ public sealed class RpcConnection : IAsyncDisposable
     private readonly RpcLimits _limits;
     private readonly MessageFiles? _files;
     private readonly Outbox _outbox;
-    private readonly RequestQueue _requests;
+    private readonly RequestHandling _requests;
     private readonly ConcurrentDictionary<long, PendingReply> _calls = new();
     private readonly CancellationTokenSource _ended = new();
     private readonly TaskCompletionSource<string> _reason = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -56,7 +56,7 @@ public sealed class RpcConnection : IAsyncDisposable
         _limits = limits;
         _files = files;
         _outbox = new Outbox(limits, files, () => End(_lastWord ?? "it stopped reading the manager's messages"));
-        _requests = new RequestQueue(limits);
+        _requests = new RequestHandling(handler, _outbox, limits, _ended.Token);
     }
 
     /// <summary>Completes with the reason when the connection has ended; empty when the other side simply closed it.</summary>
@@ -64,6 +64,13 @@ public sealed class RpcConnection : IAsyncDisposable
 
     /// <summary>The number of outgoing requests that await a response.</summary>
     public int CallsInFlight => _calls.Count;
+
+    /// <summary>The runner has declared in <c>hello</c> that it uses frames.</summary>
+    internal bool TakesFrames { get; set; }
+
+    private MessageFiles AcceptedFiles => _files is { IsAccepted: true }
+        ? _files
+        : throw new ModuleCallException(-Errno.Invalid, "a message can be a file only after 'hello' has declared 'message_files'");
 
     public void Start()
     {
@@ -75,7 +82,10 @@ public sealed class RpcConnection : IAsyncDisposable
     /// Sends a request. Its reply fails with <see cref="ModuleCallException"/> if the other side refused, or with <see
     /// cref="RpcException"/> if the connection closed first.
     /// </summary>
-    public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters)
+    public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters) => Begin(method, writeParameters, body: null);
+
+    /// <summary>The same with a body, which needs <see cref="TakesFrames"/>.</summary>
+    internal RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters, MessageBody? body)
     {
         var id = Interlocked.Increment(ref _nextId);
         var reply = new PendingReply(isRoute: method == "route");
@@ -83,7 +93,7 @@ public sealed class RpcConnection : IAsyncDisposable
         _calls[id] = reply;
         try
         {
-            _outbox.Send(MessageHead.Call(method, id), new RpcReply(writeParameters).WriteTo);
+            _outbox.Send(MessageHead.Call(method, id), new RpcReply(writeParameters) { Body = body });
         }
         catch (ModuleCallException refused)
         {
@@ -99,7 +109,7 @@ public sealed class RpcConnection : IAsyncDisposable
         return new RunnerCall(reply.Task, () => Notify("cancel", writer => writer.WriteNumber("id", id)))
         {
             IsUnsent = hasEnded,
-            ReleaseReply = () => reply.Memory?.Dispose(),
+            ReadBody = () => reply.Body,
             Forget = () =>
             {
                 if (_calls.TryRemove(id, out var call))
@@ -125,6 +135,7 @@ public sealed class RpcConnection : IAsyncDisposable
         _requests.Close();
         _ended.Cancel();
         _outbox.Complete();
+        _ = Task.Run(() => _outbox.Streams.Close("its module has exited")); // The caller may hold a lock.
         foreach (var id in _calls.Keys)
         {
             if (_calls.TryRemove(id, out var call))
@@ -140,6 +151,9 @@ public sealed class RpcConnection : IAsyncDisposable
         await _stream.DisposeAsync();
         await _loops; // The token source has no timer and is not disposed, because End may still use it on another thread.
     }
+
+    private static string? FindBodyFile(JsonElement response) =>
+        response.TryGetProperty("result", out var result) ? CallParameters.TextOrNull(result, "body_file") : null;
 
     /// <summary>Any message but a short one about a route may take long, and must not delay the writes of earlier ones.</summary>
     private static void ContinueBatchIf(bool isForwarded)
@@ -169,15 +183,14 @@ public sealed class RpcConnection : IAsyncDisposable
 
     private async Task ReadAllAsync()
     {
-        long scanned = 0;
+        var splitter = new MessageSplitter(_limits.MessageBytes);
         var reader = PipeReader.Create(_stream, new StreamPipeReaderOptions(bufferSize: ReadBytes, leaveOpen: true));
         try
         {
             while (true)
             {
                 var read = await reader.ReadAsync(_ended.Token);
-                var buffer = TakeLines(read.Buffer, scanned);
-                scanned = buffer.Length; // A long line arrives in many pieces; scan each only once.
+                var buffer = TakeMessages(splitter, read.Buffer);
                 if (buffer.Length > _limits.MessageBytes)
                 {
                     End(TooLong());
@@ -200,7 +213,8 @@ public sealed class RpcConnection : IAsyncDisposable
         {
             await EndWithReplyAsync($"it sent a line that is not JSON ({error.Message.Split('.')[0]})");
         }
-        catch (Exception error) when (error is InvalidOperationException or FormatException or ModuleCallException)
+        catch (Exception error) when (
+            error is InvalidOperationException or FormatException or ModuleCallException or InvalidDataException)
         {
             // What JsonElement throws when a member is not of the documented kind.
             End($"it violated the runner protocol: {error.Message}");
@@ -211,16 +225,24 @@ public sealed class RpcConnection : IAsyncDisposable
         }
     }
 
-    /// <returns>What follows the last line that was handled. It stops at a line that is too long.</returns>
-    private ReadOnlySequence<byte> TakeLines(ReadOnlySequence<byte> buffer, long scanned)
+    /// <returns>What follows the last message that was handled. It stops at a line that is too long.</returns>
+    private ReadOnlySequence<byte> TakeMessages(MessageSplitter splitter, ReadOnlySequence<byte> buffer)
     {
         try
         {
-            while (buffer.Slice(scanned).PositionOf((byte)'\n') is { } end && buffer.Slice(0, end).Length <= _limits.MessageBytes)
+            while (splitter.TryTake(ref buffer, out var content, out var frame))
             {
-                OnLine(buffer.Slice(0, end));
-                buffer = buffer.Slice(buffer.GetPosition(1, end));
-                scanned = 0;
+                switch (frame)
+                {
+                    case not null when !TakesFrames:
+                        throw new InvalidDataException("a frame is allowed only after 'hello' has declared 'frames'");
+                    case { Kind: not FrameKind.Message } header:
+                        _outbox.Streams.Handle(header, content);
+                        break;
+                    default:
+                        OnLine(content, frame);
+                        break;
+                }
             }
 
             return buffer;
@@ -237,14 +259,15 @@ public sealed class RpcConnection : IAsyncDisposable
     private async Task EndWithReplyAsync(string reason)
     {
         _lastWord = reason;
-        SendError(null, ParseError, "this is not JSON", -22, null);
+        _requests.SendError(null, ParseError, "this is not JSON", -22, null);
         _outbox.Complete();
         await _writing.CompletesWithinAsync(FinalWriteTimeout, cancellationToken: _ended.Token);
         End(reason);
     }
 
-    private void OnLine(ReadOnlySequence<byte> line)
+    private void OnLine(ReadOnlySequence<byte> content, FrameHeader? frame)
     {
+        var line = content.Slice(0, frame?.HeadLength ?? content.Length);
         if (line.IsEmpty)
         {
             return;
@@ -255,10 +278,9 @@ public sealed class RpcConnection : IAsyncDisposable
             WriteBatch.End();
         }
 
-        // The message outlives the pipe's buffer. Only a route's response is known to end, so only that returns to the pool.
+        // The message outlives the pipe's buffer.
         var length = (int)line.Length;
-        var pooled = length > ReadBytes ? new LineBuffer(length) : null;
-        var json = pooled?.GetMemory(length)[..length] ?? GC.AllocateUninitializedArray<byte>(length);
+        Memory<byte> json = GC.AllocateUninitializedArray<byte>(length);
         line.CopyTo(json.Span);
         if (!Utf8.IsValid(json.Span))
         {
@@ -273,18 +295,26 @@ public sealed class RpcConnection : IAsyncDisposable
         }
         catch (JsonException) when (DeepMessage.Read(json.Span) is { } deep)
         {
+            Accept(isResponse: false)?.Dispose();
             OnTooDeep(deep);
             return;
         }
 
-        OnMessage(document.RootElement, length, pooled); // The document is not disposed, so that its values need no copy.
+        // The document is not disposed, so that its values need no copy.
+        var message = document.RootElement.ValueKind == JsonValueKind.Object
+            ? document.RootElement
+            : throw new JsonException("a message must be an object");
+        OnMessage(message, length, Accept(isResponse: !message.TryGetProperty("method", out _)));
+
+        MessageBody? Accept(bool isResponse) =>
+            frame is { } header ? _outbox.Streams.Accept(header, content.Slice(length), isResponse) : null;
     }
 
     private void OnTooDeep(DeepMessage message)
     {
         if (message is { Id: { } request, IsResponse: false })
         {
-            SendError(request, InvalidParams, DeepMessage.Problem, -Errno.Invalid, null);
+            _requests.SendError(request, InvalidParams, DeepMessage.Problem, -Errno.Invalid, null);
         }
         else if (message.Id is { } replied && _calls.TryRemove(replied, out var call))
         {
@@ -296,13 +326,8 @@ public sealed class RpcConnection : IAsyncDisposable
         }
     }
 
-    private void OnMessage(JsonElement message, int length, IDisposable? memory)
+    private void OnMessage(JsonElement message, int length, MessageBody? body)
     {
-        if (message.ValueKind != JsonValueKind.Object)
-        {
-            throw new JsonException("a message must be an object");
-        }
-
         long? id = message.TryGetProperty("id", out var idValue) && idValue.ValueKind == JsonValueKind.Number
             && idValue.TryGetInt64(out var number)
             ? number
@@ -310,15 +335,24 @@ public sealed class RpcConnection : IAsyncDisposable
         if (message.TryGetProperty("method", out var methodValue) && methodValue.ValueKind == JsonValueKind.String)
         {
             ContinueBatchIf(methodValue.ValueEquals("call_route"u8) && !message.TryGetProperty(ParametersFile, out _));
-            OnCall(id, methodValue.GetString()!, message, length);
+            OnCall(id, methodValue.GetString()!, message, length, body);
+            return;
         }
-        else if (id is { } replied && _calls.TryRemove(replied, out var call))
+
+        if (body is not null && (id is null || _calls.GetValueOrDefault(id.Value) is { IsRoute: false }))
+        {
+            throw new InvalidDataException("only the response to 'route' can be a frame");
+        }
+
+        if (id is { } replied && _calls.TryRemove(replied, out var call))
         {
             ContinueBatchIf(call.IsRoute && !message.TryGetProperty(ResultFile, out _));
-            call.Memory = memory;
-            OnReply(call, message);
+            OnReply(call, message, body);
+            return;
         }
-        else if (CallParameters.TextOrNull(message, ResultFile) is { } unwanted)
+
+        body?.Dispose();
+        if ((CallParameters.TextOrNull(message, ResultFile) ?? FindBodyFile(message)) is { } unwanted)
         {
             _files?.Discard(unwanted); // The call was cancelled.
         }
@@ -332,37 +366,41 @@ public sealed class RpcConnection : IAsyncDisposable
         }
     }
 
-    private void OnReply(PendingReply call, JsonElement message)
+    private void OnReply(PendingReply call, JsonElement message, MessageBody? body)
     {
         try
         {
-            if (CallParameters.TextOrNull(message, ResultFile) is { } path)
+            var result = CallParameters.TextOrNull(message, ResultFile) is { } path ? AcceptedFiles.Take(path).Value
+                : message.TryGetProperty("result", out var given) ? given
+                : throw RpcErrors.Read(message);
+            if (body is { Pipe: null } && FindBodyFile(message) is { } file)
             {
-                call.TrySetResult(TakeFile(path).Value);
+                body = new MessageBody { File = AcceptedFiles.Open(file) };
             }
-            else if (message.TryGetProperty("result", out var result))
-            {
-                call.TrySetResult(result);
-            }
-            else
-            {
-                call.TrySetException(RpcErrors.Read(message));
-            }
+
+            call.Body = body;
+            call.TrySetResult(result);
         }
-        catch (ModuleCallException unreadable)
+        catch (ModuleCallException failed)
         {
-            call.TrySetException(unreadable);
+            body?.Dispose();
+            call.TrySetException(failed);
         }
     }
 
     /// <summary>Takes a request or a notification.</summary>
-    private void OnCall(long? id, string method, JsonElement message, int length)
+    private void OnCall(long? id, string method, JsonElement message, int length, MessageBody? body)
     {
+        if (body is not null && (id is null || message.TryGetProperty(ParametersFile, out _)))
+        {
+            throw new InvalidDataException("a frame cannot have a notification, or parameters in a file");
+        }
+
         JsonElement parameters;
         try
         {
             (parameters, length) = CallParameters.TextOrNull(message, ParametersFile) is { } path
-                ? TakeFile(path)
+                ? AcceptedFiles.Take(path)
                 : (message.TryGetProperty("params", out var given) ? given : default, length);
         }
         catch (ModuleCallException unreadable) when (id is null)
@@ -372,13 +410,13 @@ public sealed class RpcConnection : IAsyncDisposable
         }
         catch (ModuleCallException unreadable)
         {
-            SendError(id, CallFailed, unreadable.Message, unreadable.Errno, null);
+            _requests.SendError(id, CallFailed, unreadable.Message, unreadable.Errno, null);
             return;
         }
 
         if (id is { } request)
         {
-            OnRequest(request, method, parameters, length);
+            _requests.Add(request, method, parameters, length, body);
         }
         else if (method == "file_read")
         {
@@ -387,73 +425,6 @@ public sealed class RpcConnection : IAsyncDisposable
         else
         {
             _handler.Notify(method, parameters);
-        }
-    }
-
-    private (JsonElement Value, int Length) TakeFile(string path) => _files is { IsAccepted: true }
-        ? _files.Take(path)
-        : throw new ModuleCallException(-Errno.Invalid, "a message can be a file only after 'hello' has declared 'message_files'");
-
-    private void OnRequest(long id, string method, JsonElement parameters, int length)
-    {
-        if (_requests.Add(method, length, finish => _ = ReplyAsync(id, method, parameters, finish)) is { } refusal)
-        {
-            SendError(id, CallFailed, refusal, -Errno.TryAgain, null);
-        }
-    }
-
-    /// <summary>Handles one request. The task never fails, and is cancelled with the connection.</summary>
-    /// <param name="finish">Frees the request's slot once the response is written, so a slow reader slows its own calls.</param>
-    private async Task ReplyAsync(long id, string method, JsonElement parameters, Action finish)
-    {
-        try
-        {
-            _outbox.SendResult(id, await _handler.CallAsync(method, parameters, _ended.Token), finish);
-        }
-        catch (OperationCanceledException)
-        {
-            Fail(CallFailed, "the call was cancelled", -125, null);
-        }
-        catch (ModuleCallException error)
-        {
-            var code = error.Errno == -38 ? MethodNotFound : CallFailed;
-            Fail(code, error.Message, error.Errno, error.Traceback);
-        }
-        catch (Exception error) when (error is FormatException or JsonException or InvalidOperationException { Source: JsonTypeError })
-        {
-            // The parameters were not of the documented shape.
-            Fail(InvalidParams, $"bad params for {method}: {error.Message}", -22, null);
-        }
-#pragma warning disable CA1031 // Any failure in the host (a full disk, a lost backend) must produce an error response,
-        // or the module would wait forever.
-        catch (Exception error)
-#pragma warning restore CA1031
-        {
-            _handler.OnDiscarded($"the manager failed to handle {method}: {error}");
-            Fail(CallFailed, $"the manager failed to handle {method}: {error.Message}", -5, null);
-        }
-        finally
-        {
-            _handler.OnResponseSent(method, parameters);
-        }
-
-        void Fail(int code, string message, int errno, string? traceback) => SendError(id, code, message, errno, traceback, finish);
-    }
-
-    private void SendError(long? id, int code, string message, int errno, string? traceback, Action? onWritten = null)
-    {
-        if (_reason.Task.IsCompleted)
-        {
-            return;
-        }
-
-        try
-        {
-            _outbox.Send(MessageHead.Error(id), writer => RpcErrors.Write(writer, code, message, errno, traceback), onWritten);
-        }
-        catch (Exception error) when (error is ModuleCallException or ArgumentException)
-        {
-            SendError(id, code, "the reason is too long to be sent", errno, null, onWritten);
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 
 namespace MgrPlatform.Modules.Runs.Runtimes.Rpc;
 
@@ -11,14 +12,8 @@ public readonly record struct RpcReply(Action<Utf8JsonWriter>? Write, bool IsWho
     /// <summary>Set by <see cref="OfLargeValue"/>.</summary>
     public ReadOnlyMemory<byte>? LargeValue { get; private init; }
 
-    /// <summary>
-    /// An upper bound of the result's length, for a result that is mostly one string. It is then written straight into its line, which
-    /// costs less than a file.
-    /// </summary>
-    public int? MaxLength { get; init; }
-
-    /// <summary>May be called when <see cref="Write"/> has run for the last time.</summary>
-    public Action? Release { get; init; }
+    /// <summary>If it is set, the message is a frame, and its sender disposes the body.</summary>
+    internal MessageBody? Body { get; init; }
 
     /// <summary>The runner gets a copy of this descriptor with the reply. The handler still owns it.</summary>
     public SafeHandle? Descriptor { get; init; }

@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace MgrPlatform.PluginSdk.Runner;
+namespace MgrPlatform.PluginSdk.Hosting.Frames;
 
 /// <summary>
 /// Holds a message until it is sent. Its memory comes from the pool, because a new array for each large message costs more than sending it.
@@ -15,7 +15,7 @@ internal sealed class LineBuffer(int capacity) : IBufferWriter<byte>, IDisposabl
 
     public int Length { get; private set; }
 
-    public ReadOnlyMemory<byte> Written => _bytes.AsMemory(0, Length);
+    public Memory<byte> Written => _bytes.AsMemory(0, Length);
 
     public void Advance(int count) => Length += count;
 
