@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -B
-"""The CPU time that a request to a module's route costs, compared with a Kestrel minimal API. Both use TLS, and wrk sends the requests.
+"""The CPU time that a request to a module's route costs, compared with a Kestrel minimal API, and with YARP in front of that.
 
-It runs any build of mgrp, with the thrasher's clusters. The two servers take turns, so that other load affects both.
+It runs any build of mgrp, with the thrasher's clusters. All servers use TLS. They take turns, so that other load affects each.
 """
 
 import argparse
@@ -11,10 +11,12 @@ import subprocess
 import sys
 import tempfile
 import time
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Iterator
+from typing import Callable, Iterator
+
+import clients
 
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 from thrasher import program  # noqa: E402
@@ -23,11 +25,18 @@ from thrasher.lifecycle import packages, processes  # noqa: E402
 from thrasher.lifecycle.clusters import DevCluster  # noqa: E402
 from thrasher.lifecycle.commands import until_accepted  # noqa: E402
 from thrasher.lifecycle.hosts import Hosts, Managers  # noqa: E402
-from thrasher.waiting import Failure  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
 KEYS = 8
-REQUESTS = {"get": ("GET", "/items/7", ""), "post": ("POST", "/items", '{"name": "7", "size": 1024}'), "file": ("GET", "/file", "")}
+STREAM_BYTES = 1 << 30
+# The method, the path, the body, and the number of requests in a round.
+REQUESTS = {
+    "get": ("GET", "/items/7", "", 8000),
+    "post": ("POST", "/items", '{"name": "7", "size": 1024}', 8000),
+    "file": ("GET", "/file", "", 400),
+    "download": ("GET", "/stream", "", 1),
+    "upload": ("PUT", "/stream", "", 1),
+}
 
 
 @dataclass(frozen=True)
@@ -36,57 +45,55 @@ class Server:
     pids: dict[str, int]
 
 
-@dataclass(frozen=True)
-class Cost:
-    rate: float
-    microseconds: dict[str, float]
-
-    @property
-    def total(self) -> float:
-        return sum(self.microseconds.values())
-
-
 def cpu_seconds(pid: int) -> float:
     # The kernel encodes the ID of a process's CPU clock in this way. It is more exact than the ticks in /proc.
     return time.clock_gettime(~pid << 3 | 2)
 
 
-def measure(server: Server, request: str, keys: list[str], connections: int, seconds: int) -> Cost:
-    method, path, body = REQUESTS[request]
+def measure(server: Server, send: Callable[[], None], count: int) -> dict[str, float]:
+    """The microseconds for each request, by process."""
     before = {name: cpu_seconds(pid) for name, pid in server.pids.items()}
-    command = ["wrk", "-t1", f"-c{connections}", f"-d{seconds}", "-s", f"{HERE}/load.lua", server.url + path, "--", method, body, *keys]
-    output = subprocess.run(command, capture_output=True, text=True, check=True, timeout=seconds + 60).stdout
-    count, failed = map(int, output.splitlines()[-1].split())
-    if failed or not count:
-        raise Failure(f"{failed} of {count} requests to {server.url}{path} failed")
-    return Cost(count / seconds, {name: (cpu_seconds(pid) - before[name]) * 1e6 / count for name, pid in server.pids.items()})
+    send()
+    return {name: (cpu_seconds(pid) - before[name]) * 1e6 / count for name, pid in server.pids.items()}
 
 
-def compare(title: str, servers: tuple[Server, Server], request: str, keys: list[str], arguments: argparse.Namespace) -> None:
-    """Prints the round with the median ratio."""
-    def one_round(seconds: int) -> list[Cost]:
-        return [measure(server, request, keys, arguments.connections, seconds) for server in servers]
+def compare(title: str, servers: list[Server], request: str, keys: list[str], arguments: argparse.Namespace) -> None:
+    """Prints the median round of each server. The last one is the baseline."""
+    method, path, body, count = REQUESTS[request]
+    with ExitStack() as stack:
+        def connect(server: Server) -> Callable[[], None]:
+            if path == "/stream":
+                return lambda: clients.transfer(method, server.url + path, keys[0], STREAM_BYTES)
+            requests = stack.enter_context(clients.Requests(method, server.url + path, body, keys, arguments.connections))
+            return lambda: requests.send(count)
 
-    one_round(arguments.warm_up)
-    rounds = sorted((one_round(arguments.seconds) for _ in range(arguments.rounds)), key=lambda costs: costs[0].total / costs[1].total)
-    module, kestrel = rounds[len(rounds) // 2]
-    parts = " + ".join(f"{name} {value:.0f}" for name, value in module.microseconds.items())
-    print(f"{title:<16} {parts} µs, {module.rate:.0f}/s; Kestrel {kestrel.total:.0f} µs, {kestrel.rate:.0f}/s; "
-          f"ratio {module.total / kestrel.total:.2f}", flush=True)
+        senders = [connect(server) for server in servers]
+        warm_up = arguments.warm_up if count > 1 else 1
+        rounds = [[measure(*pair, count) for pair in zip(servers, senders)] for _ in range(warm_up + arguments.rounds)][warm_up:]
+    module, yarp, kestrel = (sorted(costs, key=lambda cost: sum(cost.values()))[len(costs) // 2] for costs in zip(*rounds))
+    parts = " + ".join(f"{name} {value:.0f}" for name, value in module.items())
+    base = sum(kestrel.values())
+    print(f"{title:<20} ratio {sum(module.values()) / base:.2f}, YARP {sum(yarp.values()) / base:.2f}; {parts} µs; Kestrel {base:.0f} µs",
+          flush=True)
 
 
 @contextmanager
-def run_kestrel() -> Iterator[Server]:
+def run_peers() -> Iterator[list[Server]]:
+    """YARP in front of Kestrel, and Kestrel alone."""
     # Outside the repository, its build settings do not apply.
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory() as folder, ExitStack() as stack:
+        def start(*backend: str) -> tuple[int, list[str]]:
+            command = ["dotnet", "out/probe.dll", *backend]
+            process = stack.enter_context(subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, text=True))
+            stack.callback(process.kill)
+            assert process.stdout is not None
+            return process.pid, process.stdout.readline().split()
+
         shutil.copytree(HERE.parent / "modules/kestrel", folder, dirs_exist_ok=True)
         subprocess.run(["dotnet", "build", "--disable-build-servers", "-v", "q", "-o", "out"], cwd=folder, check=True, timeout=600)
-        with subprocess.Popen(["dotnet", "out/probe.dll"], cwd=folder, stdout=subprocess.PIPE, text=True) as process:
-            try:
-                assert process.stdout is not None
-                yield Server(process.stdout.readline().strip(), {"kestrel": process.pid})
-            finally:
-                process.kill()
+        kestrel, (url, plain_url) = start()
+        yarp, (proxy_url, _) = start(plain_url)
+        yield [Server(proxy_url, {"yarp": yarp, "kestrel": kestrel}), Server(url, {"kestrel": kestrel})]
 
 
 def start_rest(hosts: Hosts) -> str:
@@ -115,19 +122,18 @@ def install(hosts: Hosts, language: str, rest_url: str) -> Server:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("requests", nargs="+", choices=REQUESTS, help="a small GET, a small POST, or a reply of 1 MiB")
+    parser.add_argument("requests", nargs="+", choices=REQUESTS, help="a small GET, a small POST, a reply of 1 MiB, or a stream of 1 GiB")
     parser.add_argument("--languages", nargs="+", choices=packages.ENTRIES, default=list(packages.ENTRIES))
     parser.add_argument("--connections", type=int, default=32, help="(default: 32)")
     parser.add_argument("--rounds", type=int, default=5, help="(default: 5)")
-    parser.add_argument("--seconds", type=int, default=3, help="for each server in a round (default: 3)")
-    parser.add_argument("--warm-up", type=int, default=8, help="seconds for each server before the first round (default: 8)")
+    parser.add_argument("--warm-up", type=int, default=5, help="rounds that do not count; streams get one (default: 5)")
     arguments = parser.parse_args()
     mgrp = Path(os.environ.get("MGRP", "")).resolve()
-    if not mgrp.is_file() or not shutil.which("wrk"):
-        parser.error("set MGRP to the mgrp executable, and install wrk")
+    if not mgrp.is_file() or not shutil.which("curl"):
+        parser.error("set MGRP to the mgrp executable, and install curl")
     processes.adopt_orphans()
     os.umask(0o022)
-    with DevCluster(mgrp, False, "--osds 0") as cluster, run_kestrel() as kestrel:
+    with DevCluster(mgrp, False, "--osds 0") as cluster, run_peers() as peers:
         hosts = Managers(cluster, mgrp)
         try:
             url = start_rest(hosts)
@@ -135,7 +141,7 @@ def main() -> int:
             for language in arguments.languages:
                 server = install(hosts, language, url)
                 for request in arguments.requests:
-                    compare(f"{language}, {request}", (server, kestrel), request, keys, arguments)
+                    compare(f"{language}, {request}", [server, *peers], request, keys, arguments)
             checks = ", ".join(code for code in cluster.admin.query("health")["checks"] if code.startswith("MGR_MODULE"))
             print(f"health checks about modules: {checks or 'none'}; load average {os.getloadavg()[0]:.1f}")
         finally:

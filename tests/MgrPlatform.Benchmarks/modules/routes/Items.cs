@@ -1,4 +1,5 @@
 using MgrPlatform.PluginSdk;
+using Microsoft.AspNetCore.Http;
 
 /// <summary>Routes that do no work of their own. See ../../Routes/routes.py.</summary>
 public sealed class Items : MgrModule
@@ -15,6 +16,27 @@ public sealed class Items : MgrModule
 
     [ModuleRoute("GET", "/file")]
     public byte[] ReadFile() => _file;
+
+    [ModuleRoute("GET", "/stream")]
+    public IResult Download() => Results.Stream(async body =>
+    {
+        for (var part = 0; part < 4096; part++)
+        {
+            await body.WriteAsync(_file.AsMemory(0, 256 << 10));
+        }
+    });
+
+    [ModuleRoute("PUT", "/stream", MaxBodyBytes = 1 << 30)]
+    public async Task<long> UploadAsync(Stream body)
+    {
+        var (buffer, total) = (new byte[256 << 10], 0L);
+        for (int length; (length = await body.ReadAsync(buffer)) > 0;)
+        {
+            total += length;
+        }
+
+        return total;
+    }
 }
 
 public sealed record Item(string Name, long Size);
