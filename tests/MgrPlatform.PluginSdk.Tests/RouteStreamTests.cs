@@ -97,7 +97,7 @@ public sealed class RouteStreamTests
 
     private static Task<string> ReadAsync(MessageBody body) => new StreamReader(body.Open()).ReadToEndAsync(Token).WaitAsync(Limit, Token);
 
-    public sealed class Files : MgrModule
+    internal sealed class Files : MgrModule
     {
         public MemoryStream Source { get; } = new("0123456789"u8.ToArray()) { Position = 1 };
 

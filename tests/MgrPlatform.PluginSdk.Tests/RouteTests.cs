@@ -100,7 +100,7 @@ public sealed class RouteTests
         }
 
         [ModuleRoute("GET", "/huge")]
-        public static byte[] Huge() => new byte[13 << 20];
+        public static byte[] Huge() => new byte[17 << 20];
     }
 
     private sealed class Both : MgrModule

@@ -275,7 +275,7 @@ public sealed class ModuleKeyTests
         for (var i = 0; i < KeyThrottle.MaxInProgress; i++)
         {
             throttle.Admit(new DefaultHttpContext());
-            calls.Add(throttle.InTurnAsync(HandleAsync, Token));
+            calls.Add(HandleAsync());
         }
 
         Assert.Equal(429, Assert.Throws<ProblemException>(() => throttle.Admit(new DefaultHttpContext())).Status);
@@ -284,10 +284,12 @@ public sealed class ModuleKeyTests
         await Task.WhenAll(calls);
         Assert.Equal(KeyThrottle.MaxInProgress, started);
 
-        Task<int> HandleAsync()
+        async Task HandleAsync()
         {
+            using var turn = throttle.CreateTurn();
+            await turn.TakeAsync(Token);
             Interlocked.Increment(ref started);
-            return handlers.Task;
+            await handlers.Task;
         }
     }
 

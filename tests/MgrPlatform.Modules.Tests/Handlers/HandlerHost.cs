@@ -134,12 +134,12 @@ internal sealed class HandlerHost(TestModuleHost test, string module, HandlerHos
             ["path"] = path,
             ["may_write"] = true,
             ["headers"] = new JsonObject { ["content-type"] = type },
-            ["body_base64"] = Convert.ToBase64String(body),
         };
         try
         {
-            var (status, response) = await test.Host.RequestAsync(JsonElement.Parse(request.ToJsonString()), Token);
-            return $"{status} {Encoding.UTF8.GetString(response).Replace("\\u0027", "'", StringComparison.Ordinal)}";
+            var (status, _, response) = await test.Host.RequestAsync(JsonElement.Parse(request.ToJsonString()), body, Token);
+            using var reader = new StreamReader(response, Encoding.UTF8, detectEncodingFromByteOrderMarks: false);
+            return $"{status} {(await reader.ReadToEndAsync(Token)).Replace("\\u0027", "'", StringComparison.Ordinal)}";
         }
         catch (CommandException error)
         {
