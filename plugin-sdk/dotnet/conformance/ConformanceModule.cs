@@ -329,6 +329,34 @@ public sealed class ConformanceModule : MgrModule
         throw new InvalidOperationException("route broke");
     }
 
+    [ModuleRoute("PUT", "/upload", MaxBodyBytes = 1 << 30)]
+    public async Task<string> UploadAsync(Stream body)
+    {
+        using var copy = new MemoryStream();
+        try
+        {
+            await body.CopyToAsync(copy);
+            return $"{copy.Length} bytes";
+        }
+        catch (IOException)
+        {
+            return "aborted";
+        }
+    }
+
+    [ModuleRoute("PUT", "/unread", MaxBodyBytes = 1 << 30)]
+    public void LeaveUnread(Stream body) => _ = body;
+
+    [ModuleRoute("GET", "/download")]
+    public Stream Download() =>
+        new SampleStream([.. Enumerable.Repeat((byte)'x', 6 * 262_144)]) { OnDispose = () => Log.LogInformation("download closed") };
+
+    [ModuleRoute("GET", "/broken")]
+    public Stream GetBroken() => new SampleStream([.. "half"u8]) { OnEnd = static () => throw new IOException("stream broke") };
+
+    [ModuleRoute("GET", "/file")]
+    public Stream GetFile() => new MemoryStream([.. "0123456789"u8]);
+
     [RemoteMethod]
     public void SetLevel(double value) => _level.Set(value);
 
