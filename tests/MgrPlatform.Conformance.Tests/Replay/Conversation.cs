@@ -202,7 +202,7 @@ internal sealed class Conversation : IAsyncDisposable
             differences.Add($"  {expected.Place}: {difference}");
         }
 
-        if (message is null || !_maybe.Exists(maybe => _pattern.Compare(maybe, message) is null))
+        if (!_maybe.Exists(maybe => _pattern.Compare(maybe, message ?? actual["frame"]) is null))
         {
             throw Fail(
                 line,

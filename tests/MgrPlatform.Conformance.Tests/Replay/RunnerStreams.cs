@@ -41,7 +41,8 @@ internal sealed class RunnerStreams
         if (item.Kind != FrameKind.Part)
         {
             _open.Remove(item.Stream);
-            return stream.Data.Count == 0 ? null : $"stream {item.Stream} has {stream.Data.Count} unexpected bytes";
+            var isExpected = item.Kind == FrameKind.Abort || stream.Data.Count == 0; // An abort can replace parts that were not sent yet.
+            return isExpected ? null : $"stream {item.Stream} has {stream.Data.Count} unexpected bytes";
         }
 
         stream.Credit -= Math.Max(item.Data.Length, MinCost);
