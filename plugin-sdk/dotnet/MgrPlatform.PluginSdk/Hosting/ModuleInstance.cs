@@ -326,7 +326,7 @@ public sealed class ModuleInstance : IAsyncDisposable
             _started = true;
             if (loaded.HasServe || _isStandby)
             {
-                _serve = Task.Run(() => ServeAsync(loaded));
+                _serve = Task.Run(() => ServeAsync(loaded), CancellationToken.None);
             }
         }
 
