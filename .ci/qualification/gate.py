@@ -95,6 +95,7 @@ def faults(context: Context, unpack: Step) -> list[Step]:
     generated = ['thrash', '--daemons', 'mgrp', '--seed', str(context.seed), '--seconds', str(FAULT_SECONDS)]
     replay = ['thrash', '--daemons', 'mgrp', '--replay']
     transitions = ['transitions', '--seed', str(context.seed), '--transitions', '50']
+    streams = ['streams', '--seed', str(context.seed), '--gib', '4', '--kills', '200', '--reloads', '50']
     return [
         step('osds/16', [], *generated),
         step('osds/20', ['ceph20', 'ceph-test'], *generated, '--release', 20),
@@ -107,4 +108,5 @@ def faults(context: Context, unpack: Step) -> list[Step]:
         replace(step('modules/sidecar', ['dotnet', 'node'], *transitions, '--host', 'sidecar'), uses=Uses.MACHINE),
         replace(step('ports/manager', ['dotnet', 'node'], 'reloads', '--count', 3), uses=Uses.MACHINE),
         replace(step('ports/sidecar', ['dotnet', 'node'], 'reloads', '--host', 'sidecar', '--count', 3), uses=Uses.MACHINE),
+        replace(step('streams', ['dotnet', 'node', 'curl'], *streams), uses=Uses.MACHINE),
     ]

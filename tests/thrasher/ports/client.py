@@ -6,6 +6,7 @@ import threading
 import time
 from collections import Counter
 from contextlib import closing
+from typing import Optional
 from urllib.parse import urlsplit
 
 _TIMEOUT = 60
@@ -13,13 +14,16 @@ _PAUSE = 0.02
 
 
 class Client:
-    def __init__(self, url: str, headers: dict[str, str], keeps_alive: bool) -> None:
+    """With a `body`, it sends POST requests."""
+
+    def __init__(self, url: str, headers: dict[str, str], keeps_alive: bool, body: Optional[bytes] = None) -> None:
         self.responses = 0
         self.failures: Counter[str] = Counter()
         self.longest_wait = 0.0
         self.keeps_alive = keeps_alive
         self._url = urlsplit(url)
         self._headers = headers
+        self._body = body
         self._stopping = threading.Event()
         self._thread = threading.Thread(target=self._run, daemon=True)
         self._thread.start()
@@ -41,7 +45,7 @@ class Client:
 
     def _send(self, connection: http.client.HTTPConnection) -> None:
         """http.client connects again only after a `close`, or after a response with "Connection: close"."""
-        connection.request("GET", self._url.path, headers=self._headers)
+        connection.request("GET" if self._body is None else "POST", self._url.path, self._body, self._headers)
         response = connection.getresponse()
         if not response.read() or response.status != 200:
             raise http.client.HTTPException(f"status {response.status}, or an empty body")

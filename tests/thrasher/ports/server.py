@@ -14,7 +14,7 @@ from ..lifecycle.packages import pack
 
 BUNDLED = {"rest": "api/v2/session", "prometheus": "metrics"}
 NAMES = [*BUNDLED, "server_py", "server_js", "server_net"]
-_SOURCES = Path(__file__).resolve().parents[2] / "assets/modules"
+SOURCES = Path(__file__).resolve().parents[2] / "assets/modules"
 
 
 class Server:
@@ -23,12 +23,12 @@ class Server:
         self._hosts = hosts
         self._version = 0
         self._folder = hosts.mgrp.parent / "plugins" / name if name in BUNDLED else self._build()
-        self._port = _free_port()
+        self._port = free_port()
         hosts.set_option(name, "server_port", self._port)
         if name in BUNDLED:
             hosts.set_option(name, "server_addr", "127.0.0.1")
         until_accepted(lambda: hosts.upload("module install", self._pack(self._folder), grant=True))
-        self.url = until_accepted(self._find_url) + BUNDLED.get(name, "")
+        self.url = until_accepted(lambda: find_url(hosts, name, self._port)) + BUNDLED.get(name, "")
         self.headers = {"Authorization": f"Bearer me:{hosts.run('auth_key_create', key_name='me').strip()}"} if name == "rest" else {}
 
     def reload(self) -> None:
@@ -51,18 +51,10 @@ class Server:
         with socket.socket() as probe:
             return probe.connect_ex(("127.0.0.1", self._port)) == 0
 
-    def _find_url(self) -> str:
-        is_sidecar = self._hosts.active() == "sidecar"
-        services = self._hosts.query("mgr services") if is_sidecar else self._hosts.cluster.admin.query("mgr services")
-        url: str = services.get(self.name, "")
-        if f":{self._port}/" not in url:
-            raise Refused(f"{self.name} has not published port {self._port}")
-        return url
-
     def _build(self) -> Path:
         # Outside the repository, its build settings do not apply.
         work = self._hosts.cluster.folder / "build" / self.name
-        shutil.copytree(_SOURCES / self.name, work / self.name)
+        shutil.copytree(SOURCES / self.name, work / self.name)
         subprocess.run([self._hosts.mgrp, "module", "pack", self.name], cwd=work, check=True, stdout=subprocess.DEVNULL, timeout=600)
         with tarfile.open(next(work.glob("*.mgrp"))) as package:
             package.extractall(work / "packed")
@@ -74,6 +66,14 @@ class Server:
         return pack({**json.loads(files["plugin.json"]), "version": f"99.0.{self._version}"}, files)
 
 
-def _free_port() -> int:
+def find_url(hosts: Hosts, module: str, port: int) -> str:
+    services = hosts.query("mgr services") if hosts.active() == "sidecar" else hosts.cluster.admin.query("mgr services")
+    url: str = services.get(module, "")
+    if f":{port}/" not in url:
+        raise Refused(f"{module} has not published port {port}")
+    return url
+
+
+def free_port() -> int:
     with socket.create_server(("127.0.0.1", 0)) as listener:
         return int(listener.getsockname()[1])

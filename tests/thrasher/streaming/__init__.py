@@ -1,0 +1,1 @@
+"""Downloads and uploads through the routes of modules, during kills and reloads. See README.md."""
