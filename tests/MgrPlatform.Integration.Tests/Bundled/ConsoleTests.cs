@@ -9,15 +9,19 @@ namespace MgrPlatform.Integration.Tests.Bundled;
 public sealed class ConsoleTests
 {
     private const string MainFile = "console.test.mjs";
+    private const string OriginsFile = "origins.test.mjs";
 
     public static TheoryData<string> PageFiles =>
     [
         .. new DirectoryInfo(RepositoryFolder.File("plugins/rest/frontend/test")).GetFiles("*.test.mjs").Select(static file => file.Name)
-            .Where(static name => name != MainFile),
+            .Where(static name => name is not (MainFile or OriginsFile)),
     ];
 
     [Fact]
     public Task The_browser_test_of_the_console_passes() => RunAsync(MainFile);
+
+    [Fact]
+    public Task Only_a_page_of_an_allowed_origin_can_use_the_routes_of_a_module() => RunAsync(OriginsFile);
 
     [Theory]
     [Trait("matrix", "full")]
