@@ -18,9 +18,43 @@ export interface ClusterOptions {
   observe?: boolean;
 }
 
+export interface ClusterRequestOptions {
+  headers?: Record<string, string>;
+  /** The name of the key. The default is `test`. */
+  caller?: string;
+  /** The default is `full`. */
+  keyKind?: 'full' | 'read_only' | 'module' | 'module_admin';
+}
+
 export interface ClusterResponse {
   status: number;
+  /** The body as UTF-8, with invalid bytes replaced. */
   text: string;
+  /** The headers that a client gets, with lowercase names. */
+  readonly headers: Record<string, string>;
+  readonly body: Buffer;
+}
+
+/** A server-sent event. */
+export interface ClusterEvent {
+  /** The default is `message`. */
+  event: string;
+  data: string;
+  id: string | null;
+}
+
+/**
+ * A response that is read as it arrives: as an async iterable of Buffers, or with `nextEvent`. A read rejects with a `ClusterError` if
+ * the response was aborted, or if nothing arrives for 30 seconds.
+ */
+export interface ClusterStream extends AsyncIterable<Buffer>, AsyncDisposable {
+  readonly status: number;
+  /** The headers that a client gets, with lowercase names. */
+  readonly headers: Record<string, string>;
+  /** Waits for the next server-sent event. Returns null at the end of the response. */
+  nextEvent(): Promise<ClusterEvent | null>;
+  /** Disconnects, as a client does that leaves. */
+  close(): Promise<void>;
 }
 
 /** A call, a command or a handler of the module has failed. */
@@ -49,12 +83,12 @@ export class Cluster {
     command: string | Record<string, unknown>, output?: unknown, options?: { daemon?: string; errno?: number; message?: string },
   ): Promise<void>;
   /**
-   * Calls a route of the module, by default with a full key named `test`. The body is sent as JSON. The status is 403 if the key lacks
-   * the route's permission.
+   * Calls a route of the module. A `Uint8Array` is sent as it is, and any other body as JSON. The status is 403 if the key lacks the
+   * route's permission. For an event stream or a response above 64 MiB, use `stream`.
    */
-  request(
-    method: string, path: string, body?: unknown, key?: { caller?: string; keyKind?: 'full' | 'read_only' | 'module' | 'module_admin' },
-  ): Promise<ClusterResponse>;
+  request(method: string, path: string, body?: unknown, options?: ClusterRequestOptions): Promise<ClusterResponse>;
+  /** Like `request`, but resolves before the response's body. The test can make other calls while the stream is open. */
+  stream(method: string, path: string, body?: unknown, options?: ClusterRequestOptions): Promise<ClusterStream>;
   /** Returns the value of a series or the sum of a histogram, or null if the series does not exist. */
   metric(name: string, labels?: Record<string, string | number>): Promise<number | null>;
   /** Moves the clock by a duration such as `1h30m`, and runs the schedules and job steps that become due. */

@@ -4,16 +4,17 @@
         cluster.fail_osd(2)
         assert "2 of 3" in cluster.ceph("hello")
 """
+import base64
 import contextlib
 import errno
 import json
 import os
 import subprocess
 import sys
-from collections.abc import Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple, Optional, Union
 
-__all__ = ["Cluster", "ClusterError", "ClusterResponse"]
+__all__ = ["Cluster", "ClusterError", "ClusterEvent", "ClusterResponse", "ClusterStream"]
 
 _Path = Union[str, "os.PathLike[str]"]
 _STOP_TIMEOUT_S = 60
@@ -27,11 +28,61 @@ class ClusterError(Exception):
         self.errno = errno
 
 
-class ClusterResponse(NamedTuple):
-    """The response of a route."""
+class ClusterResponse(tuple[int, str]):
+    """The response of a route. As a tuple, it is the status and the text."""
 
     status: int
     text: str
+    """The body as UTF-8, with invalid bytes replaced."""
+    headers: dict[str, str]
+    """The headers that a client gets, with lowercase names."""
+    body: bytes
+
+    def __new__(cls, status: int, text: str, headers: Optional[dict[str, str]] = None, body: bytes = b"") -> "ClusterResponse":
+        response = super().__new__(cls, (status, text))  # type: ignore[arg-type]
+        response.status, response.text, response.headers, response.body = status, text, headers or {}, body
+        return response
+
+
+class ClusterEvent(NamedTuple):
+    """A server-sent event. Its name is "message" by default."""
+
+    event: str
+    data: str
+    id: Optional[str]
+
+
+class ClusterStream:
+    """A response that is read as it arrives: as an iterator of bytes, or with `next_event`. It is a context manager.
+
+    A read raises a ClusterError if the response was aborted, or if nothing arrives for 30 seconds.
+    """
+
+    def __init__(self, call: Callable[..., Any], result: dict[str, Any]) -> None:
+        self.status: int = result["status"]
+        self.headers: dict[str, str] = result["headers"]
+        """The headers that a client gets, with lowercase names."""
+        self._call = call
+        self._number = result["stream"]
+
+    def __enter__(self) -> "ClusterStream":
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self.close()
+
+    def __iter__(self) -> Iterator[bytes]:
+        while (chunk := self._call("read", stream=self._number)) is not None:
+            yield base64.b64decode(chunk)
+
+    def next_event(self) -> Optional[ClusterEvent]:
+        """Wait for the next server-sent event. Return None at the end of the response."""
+        event = self._call("next_event", stream=self._number)
+        return None if event is None else ClusterEvent(event["event"], event["data"], event["id"])
+
+    def close(self) -> None:
+        """Disconnect, as a client does that leaves."""
+        self._call("close", stream=self._number)
 
 
 class Cluster:
@@ -91,13 +142,21 @@ class Cluster:
         """Set the module's reply to a prefix, or to a command with these arguments. Output other than a string is sent as JSON."""
         self._call("set_reply", command=command, output=output, daemon=daemon, errno=errno, message=message)
 
-    def request(self, method: str, path: str, body: Any = None, *, caller: str = "test", key_kind: str = "full") -> ClusterResponse:
-        """Call a route of the module with a key of this name and kind: "full", "read_only" or "module". The body is sent as JSON.
+    def request(self, method: str, path: str, body: Any = None, *, headers: Optional[Mapping[str, str]] = None, caller: str = "test",
+                key_kind: str = "full") -> ClusterResponse:
+        """Call a route of the module with a key of this name and kind: "full", "read_only" or "module".
 
-        The status is 403 if the key lacks the route's permission.
+        Bytes are sent as they are, and any other body as JSON. The status is 403 if the key lacks the route's permission. For an event
+        stream or a response above 64 MiB, use `stream`.
         """
-        response = self._call("request", method=method, path=path, body=body, caller=caller, key_kind=key_kind)
-        return ClusterResponse(response["status"], response["text"])
+        result = self._request("bytes", method, path, body, headers, caller, key_kind)
+        content = base64.b64decode(result["body_base64"])
+        return ClusterResponse(result["status"], content.decode("utf-8-sig", "replace"), result["headers"], content)
+
+    def stream(self, method: str, path: str, body: Any = None, *, headers: Optional[Mapping[str, str]] = None, caller: str = "test",
+               key_kind: str = "full") -> ClusterStream:
+        """Like `request`, but return before the response's body. The test can make other calls while the stream is open."""
+        return ClusterStream(self._call, self._request("stream", method, path, body, headers, caller, key_kind))
 
     def metric(self, name: str, /, **labels: Union[str, int]) -> Optional[float]:
         """Return the value of a series or the sum of a histogram, or None if the series does not exist."""
@@ -134,6 +193,12 @@ class Cluster:
             self._process.kill()
             self._process.wait()
         self._output.close()
+
+    def _request(self, form: str, method: str, path: str, body: Any, headers: Optional[Mapping[str, str]], caller: str,
+                 key_kind: str) -> Any:
+        content = {"body_base64": base64.b64encode(body).decode()} if isinstance(body, (bytes, bytearray, memoryview)) else {"body": body}
+        return self._call("request", form=form, method=method, path=path, headers=dict(headers or {}), caller=caller, key_kind=key_kind,
+                          **content)
 
     def _call(self, call: str, **arguments: Any) -> Any:
         with contextlib.suppress(BrokenPipeError):  # The read reports it.

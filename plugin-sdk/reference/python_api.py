@@ -20,7 +20,7 @@ INTERNAL = re.compile(r"""
     \w+\.(to_wire|from_wire|declaration)
     | Column\.cell
     | CLICommandBase\.(KNOWN_ARGS|func|args|arg_spec)
-    | (Placement\w+|Rule\w+|Preview\w+|FixReview|ShardMove|WhatIfResult|Request|Transaction)\.__init__
+    | (ClusterStream|Placement\w+|Rule\w+|Preview\w+|FixReview|ShardMove|WhatIfResult|Request|Transaction)\.__init__
 """, re.X)
 DOCUMENT_TYPES = "mgrp_runtime.document_types"
 # These types have no public module, so their section has a title instead of a module's name.

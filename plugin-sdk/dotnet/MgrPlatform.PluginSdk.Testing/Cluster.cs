@@ -89,17 +89,20 @@ public sealed class Cluster : IAsyncDisposable
     public async Task<(int Status, string Text)> RequestAsAsync(
         string caller, ApiKeyKind keyKind, string method, string path, JsonNode? body = null)
     {
-        var call = new JsonObject
-        {
-            ["method"] = method,
-            ["path"] = path,
-            ["body"] = body?.DeepClone(),
-            ["caller"] = caller,
-            ["key_kind"] = JsonNamingPolicy.SnakeCaseLower.ConvertName(keyKind.ToString()),
-        };
+        var call = DescribeRequest(caller, keyKind, method, path);
+        call["body"] = body?.DeepClone();
         var response = await CallAsync("request", call).ConfigureAwait(false);
         return ((int)response!["status"]!, (string)response["text"]!);
     }
+
+    /// <summary>
+    /// Creates a client for the module's routes, for headers, binary bodies and streams. Its URLs are paths such as <c>/files/a</c>.
+    /// A read of an aborted response throws a <see cref="ClusterException"/>, as does one that gets nothing for 30 seconds.
+    /// </summary>
+    /// <param name="caller">The name of the key.</param>
+    /// <param name="keyKind">The kind of the key.</param>
+    public HttpClient CreateClient(string caller = "test", ApiKeyKind keyKind = ApiKeyKind.Full) =>
+        new(new RouteHandler(this, caller, keyKind)) { BaseAddress = new Uri("http://localhost/"), Timeout = Timeout.InfiniteTimeSpan };
 
     /// <summary>Returns the value of a series or the sum of a histogram, or null if the series does not exist.</summary>
     public async Task<double?> MetricAsync(string name, params (string Name, string Value)[] labels)
@@ -138,20 +141,15 @@ public sealed class Cluster : IAsyncDisposable
         _turn.Dispose();
     }
 
-    private static Process StartProcess(List<string> arguments)
+    internal static JsonObject DescribeRequest(string caller, ApiKeyKind keyKind, string method, string path) => new()
     {
-        var program = Environment.GetEnvironmentVariable("MGRP") is { Length: > 0 } path ? path : "mgrp";
-        try
-        {
-            return Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
-        }
-        catch (Win32Exception)
-        {
-            throw new ClusterException($"cannot start {program}; add mgrp to PATH, or set MGRP to its path", NotFound);
-        }
-    }
+        ["method"] = method,
+        ["path"] = path,
+        ["caller"] = caller,
+        ["key_kind"] = JsonNamingPolicy.SnakeCaseLower.ConvertName(keyKind.ToString()),
+    };
 
-    private async Task<JsonNode?> CallAsync(string name, JsonObject call)
+    internal async Task<JsonNode?> CallAsync(string name, JsonObject call)
     {
         call["call"] = name;
         await _turn.WaitAsync().ConfigureAwait(false);
@@ -164,6 +162,19 @@ public sealed class Cluster : IAsyncDisposable
         finally
         {
             _turn.Release();
+        }
+    }
+
+    private static Process StartProcess(List<string> arguments)
+    {
+        var program = Environment.GetEnvironmentVariable("MGRP") is { Length: > 0 } path ? path : "mgrp";
+        try
+        {
+            return Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        }
+        catch (Win32Exception)
+        {
+            throw new ClusterException($"cannot start {program}; add mgrp to PATH, or set MGRP to its path", NotFound);
         }
     }
 

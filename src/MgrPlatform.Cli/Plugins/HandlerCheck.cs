@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
-using MgrPlatform.Cli.Plugins.Testing;
 using MgrPlatform.Commands;
 using MgrPlatform.DevHost.Replay;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
@@ -156,7 +155,7 @@ internal sealed class HandlerCheck(
         from route in ModuleRoute.All(host, plugin.Name)
         let isReadOnly = route is { Method: "GET", Permission: "r" }
         let skip = ReasonToSkip(isReadOnly, needsArguments: route.Path.Contains('{', StringComparison.Ordinal))
-        select new Handler($"route {route.Method} {route.Path}", skip, token => GetAsync(route.Path, token));
+        select new Handler($"route {route.Method} {route.Path}", skip, token => RouteTrial.RunAsync(host, plugin.Name, route.Path, token));
 
     private static string? ReasonToSkip(bool isReadOnly, bool needsArguments)
     {
@@ -198,19 +197,6 @@ internal sealed class HandlerCheck(
 
     private Task<CommandResult> ExecuteAsync(JsonObject command, CancellationToken cancellationToken) =>
         host.ExecuteAsync(new CommandRequest(command, default, CommandCaller.Local), cancellationToken);
-
-    private async Task<CommandResult> GetAsync(string path, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var (status, _) = await new ModuleRequests(host, plugin.Name).SendAsync("GET", path, body: null, cancellationToken);
-            return status < 400 ? CommandResult.Done : CommandResult.Failure(Errno.InputOutput, $"HTTP status {status}");
-        }
-        catch (CommandException error)
-        {
-            return CommandResult.Failure(error.Errno, error.Message);
-        }
-    }
 
     /// <param name="Skip">Why it is not run, or null.</param>
     private sealed record Handler(string Name, string? Skip, Func<CancellationToken, Task<CommandResult>> Run);

@@ -65,6 +65,45 @@ public sealed class CheckCommandTests
     }
 
     [Fact]
+    public async Task Only_the_beginning_of_a_stream_is_read_and_an_exception_in_it_is_a_problem()
+    {
+        TestModuleHost.WriteFile(_folder, "", "module.py", """
+            import itertools, tempfile
+            from mgr_module import MgrModule
+            from mgrp import EventStream, route
+            class Module(MgrModule):
+                @route("GET", "/endless")
+                def endless(self): return itertools.repeat(b"\xffBINARY" * 10000)
+                @route("GET", "/file")
+                def file(self):
+                    file = tempfile.TemporaryFile(dir=self.data_dir)
+                    file.truncate(4 << 30)
+                    return file
+                @route("GET", "/quiet")
+                def quiet(self, request): return EventStream(iter(request.cancelled.wait, True))
+                @route("GET", "/slow")
+                def slow(self, request):
+                    while not request.cancelled.wait(0.1): yield "line"
+                @route("GET", "/broken")
+                def broken(self):
+                    yield from [bytes(1 << 20)] * 3
+                    raise ValueError("the download broke")
+                @route("GET", "/broken-events")
+                def broken_events(self): return EventStream(str(1 / number) for number in (1, 0))
+            """);
+
+        var run = await CheckAsync();
+
+        Assert.True(run.ExitCode == 1, run.Everything);
+        Assert.Equal(
+            ["endless", "file", "quiet", "slow"],
+            run.Output.Split("  ran      route GET /").Skip(1).Select(static rest => rest.Split('\n')[0]).Order(StringComparer.Ordinal));
+        Assert.Matches("(?s)route GET /broken: .*the download broke", run.Everything);
+        Assert.Matches("(?s)route GET /broken-events: .*ZeroDivisionError", run.Everything);
+        Assert.DoesNotContain("BINARY", run.Everything, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_page_with_an_unknown_metric_fails()
     {
         const string Manifest = """

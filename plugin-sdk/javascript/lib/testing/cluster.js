@@ -6,6 +6,8 @@ const { resolve } = require('node:path');
 const { createInterface } = require('node:readline');
 const { fileURLToPath } = require('node:url');
 
+/** @typedef {{ headers?: Record<string, string>, caller?: string, keyKind?: string }} RequestOptions */
+
 const ENOENT = 2;
 const EIO = 5;
 const STOP_TIMEOUT_MS = 60_000;
@@ -101,9 +103,33 @@ class Cluster {
     return this.#call({ call: 'set_reply', command, output, daemon, errno, message });
   }
 
-  /** @param {string} method @param {string} path @param {unknown} [body] @param {{ caller?: string, keyKind?: string }} [key] */
-  request(method, path, body, { caller, keyKind } = {}) {
-    return this.#call({ call: 'request', method, path, body, caller, key_kind: keyKind });
+  /** @param {string} method @param {string} path @param {unknown} [body] @param {RequestOptions} [options] */
+  async request(method, path, body, options) {
+    const { status, headers, body_base64: encoded } = await this.#request('bytes', method, path, body, options);
+    const bytes = Buffer.from(encoded, 'base64');
+    // They are not enumerable, so that a test can compare the response with { status, text }.
+    return Object.defineProperties({ status, text: new TextDecoder().decode(bytes) }, {
+      headers: { value: headers },
+      body: { value: bytes },
+    });
+  }
+
+  /** @param {string} method @param {string} path @param {unknown} [body] @param {RequestOptions} [options] */
+  async stream(method, path, body, options) {
+    const { status, headers, stream } = await this.#request('stream', method, path, body, options);
+    const send = (/** @type {string} */ call) => this.#call({ call, stream });
+    return {
+      status,
+      headers,
+      nextEvent: () => send('next_event'),
+      close: () => send('close'),
+      [Symbol.asyncDispose]: () => send('close'),
+      async *[Symbol.asyncIterator]() {
+        for (let chunk = await send('read'); chunk !== null; chunk = await send('read')) {
+          yield Buffer.from(chunk, 'base64');
+        }
+      },
+    };
   }
 
   /** @param {string} name @param {Record<string, string | number>} [labels] */
@@ -139,6 +165,12 @@ class Cluster {
     this.#child.stdin.end();
     await this.#exited;
     clearTimeout(timer);
+  }
+
+  /** @param {string} form @param {string} method @param {string} path @param {unknown} body @param {RequestOptions} [options] */
+  #request(form, method, path, body, { headers, caller, keyKind } = {}) {
+    const content = body instanceof Uint8Array ? { body_base64: Buffer.from(body).toString('base64') } : { body };
+    return this.#call({ call: 'request', form, method, path, headers, caller, key_kind: keyKind, ...content });
   }
 
   /** @param {object} call */

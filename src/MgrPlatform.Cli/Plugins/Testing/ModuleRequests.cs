@@ -1,13 +1,15 @@
+using System.Collections.ObjectModel;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Hosting;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace MgrPlatform.Cli.Plugins.Testing;
 
-/// <summary>Calls a module's routes as <c>rest</c> does for an API key.</summary>
+/// <summary>Calls a module's routes as <c>rest</c> does for an API key, with its allow lists of headers.</summary>
 internal sealed class ModuleRequests(ModuleHost host, string module)
 {
     /// <summary>The name of the key.</summary>
@@ -16,10 +18,29 @@ internal sealed class ModuleRequests(ModuleHost host, string module)
     /// <summary>The kind of the key. The default is a full key.</summary>
     public string? KeyKind { get; init; }
 
+    /// <summary>With lowercase names.</summary>
+    public IReadOnlyDictionary<string, string> Headers { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
     /// <param name="url">A path, with or without a query.</param>
-    /// <param name="body">JSON, or null for none.</param>
     /// <exception cref="CommandException">There is no such route, or its handler has failed.</exception>
-    public async Task<(int Status, string Text)> SendAsync(string method, string url, JsonNode? body, CancellationToken cancellationToken)
+    public async Task<ToolResponse> SendAsync(string method, string url, byte[] body, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await FilterAsync(await host.RequestAsync(Describe(method, url, body.Length), body, cancellationToken));
+        }
+        catch (CommandException denied) when (denied.Errno is Errno.AccessDenied or Errno.PermissionDenied)
+        {
+            return Problem(403, denied.Message);
+        }
+    }
+
+    private static ToolResponse Problem(int status, string detail) => new(
+        status,
+        new Dictionary<string, string> { ["content-type"] = "application/problem+json" },
+        new MemoryStream(Encoding.UTF8.GetBytes(new JsonObject { ["status"] = status, ["detail"] = detail }.ToJsonString())));
+
+    private JsonElement Describe(string method, string url, int length)
     {
         var parts = url.Split('?', 2);
         var query = new JsonObject();
@@ -28,6 +49,8 @@ internal sealed class ModuleRequests(ModuleHost host, string module)
             query[name] = new JsonArray([.. values.Select(static value => (JsonNode?)value)]);
         }
 
+        var headers = Headers.Where(static header => RouteHeaderRules.ReachesModule(header.Key))
+            .Select(static header => KeyValuePair.Create(header.Key, (JsonNode?)header.Value));
         var request = new JsonObject
         {
             ["module"] = module,
@@ -37,18 +60,26 @@ internal sealed class ModuleRequests(ModuleHost host, string module)
             ["caller"] = Caller ?? "test",
             ["key_kind"] = KeyKind ?? "full",
             ["may_write"] = KeyKind != "read_only",
-            ["headers"] = body is null ? null : new JsonObject { ["content-type"] = "application/json" },
+            ["headers"] = new JsonObject(headers),
+            ["length"] = length,
         };
+        return JsonElement.Parse(request.ToJsonString());
+    }
+
+    private async Task<ToolResponse> FilterAsync(ToolResponse response)
+    {
+        ToolResponse filtered;
         try
         {
-            var bytes = Encoding.UTF8.GetBytes(body?.ToJsonString() ?? "");
-            var response = await host.RequestAsync(JsonElement.Parse(request.ToJsonString()), bytes, cancellationToken);
-            using var reader = new StreamReader(response.Body);
-            return (response.Status, await reader.ReadToEndAsync(cancellationToken));
+            var headers = RouteHeaderRules.ForClient(response.Headers, $"/api/v2/module/{module}/routes");
+            filtered = new ToolResponse(response.Status, headers, response.Status is 204 or 205 or 304 ? Stream.Null : response.Body);
         }
-        catch (CommandException denied) when (denied.Errno is Errno.AccessDenied or Errno.PermissionDenied)
+        catch (FormatException error)
         {
-            return (403, new JsonObject { ["status"] = 403, ["detail"] = denied.Message }.ToJsonString());
+            filtered = Problem(502, $"module '{module}' returned {error.Message}");
         }
+
+        await (filtered.Body == response.Body ? ValueTask.CompletedTask : response.Body.DisposeAsync());
+        return filtered;
     }
 }

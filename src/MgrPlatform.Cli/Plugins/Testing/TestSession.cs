@@ -20,6 +20,7 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly ClusterSync _sync = new(cluster, scrubs);
+    private readonly TestResponses _responses = new();
     private readonly Dictionary<string, byte[]> _documents = [];
     private readonly CapturedCommand _ceph =
         new(cluster.Admin.Client, cluster.Directory.Load(new EntityName(EntityType.Client, "admin")).Snapshot);
@@ -50,7 +51,8 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
             throw;
         }
 
-        if (IsAvailable)
+        // A large body has thousands of parts, so only its end is waited for. No test looks at the result of 'close'.
+        if (IsAvailable && ($"{call["call"]}", result) is not (("read" or "next_event", not null) or ("close", _)))
         {
             await SettleAsync(cancellationToken);
         }
@@ -79,7 +81,7 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
     {
         string Text(string name) => Read<string>(call, name);
         var storage = new StorageControl(cluster, _sync);
-        if (!IsAvailable && Text("call") is not ("prompt" or "get" or "metric" or "request"))
+        if (!IsAvailable && Text("call") is not ("prompt" or "get" or "metric" or "request" or "read" or "next_event" or "close"))
         {
             throw new CommandLineException($"'{Text("call")}' needs a monitor and a manager; start them with the call 'prompt'");
         }
@@ -97,13 +99,14 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
             case "metric":
                 return FindMetric(Text("name"), call["labels"] as JsonObject ?? []);
             case "request":
-                var requests = new ModuleRequests(_sync.Manager.Host, module)
-                {
-                    Caller = call["caller"] is null ? null : Text("caller"),
-                    KeyKind = call["key_kind"] is null ? null : Text("key_kind"),
-                };
-                var (status, text) = await requests.SendAsync(Text("method"), Text("path"), call["body"], cancellationToken);
-                return new JsonObject { ["status"] = status, ["text"] = text };
+                return await RequestAsync(call, cancellationToken);
+            case "read":
+                return await _responses.Find(Read<int>(call, "stream")).ReadAsync(cancellationToken);
+            case "next_event":
+                return await _responses.Find(Read<int>(call, "stream")).ReadEventAsync(cancellationToken);
+            case "close":
+                await _responses.CloseAsync(Read<int>(call, "stream"));
+                return null;
             case "set_document":
                 SetDocument(Text("name"), call["value"]);
                 return null;
@@ -126,6 +129,25 @@ internal sealed class TestSession(LocalCluster cluster, string module, TestClock
             default:
                 throw new CommandLineException($"mgrp {Product.Version} has no call '{Text("call")}'; run 'mgrp module sdk PATH'");
         }
+    }
+
+    private async Task<JsonNode> RequestAsync(JsonObject call, CancellationToken cancellationToken)
+    {
+        string? Find(string name) => call[name] is null ? null : Read<string>(call, name);
+        var (json, given) = (call["body"]?.ToJsonString(), call["headers"] as JsonObject ?? []);
+        Dictionary<string, string> headers = json is null ? [] : new() { ["content-type"] = "application/json" };
+        foreach (var (name, _) in given)
+        {
+            headers[name.ToLowerInvariant()] = Read<string>(given, name);
+        }
+
+        var body = json is null ? Convert.FromBase64String(Find("body_base64") ?? "") : Encoding.UTF8.GetBytes(json);
+        var requests = new ModuleRequests(_sync.Manager.Host, module)
+        {
+            Caller = Find("caller"), KeyKind = Find("key_kind"), Headers = headers,
+        };
+        var response = await requests.SendAsync(Read<string>(call, "method"), Read<string>(call, "path"), body, cancellationToken);
+        return await _responses.DescribeAsync(response, Find("form") ?? "text", cancellationToken);
     }
 
     private async Task<string> PromptAsync(string[] words, CancellationToken cancellationToken)

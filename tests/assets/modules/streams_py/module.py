@@ -3,10 +3,10 @@
 import hashlib
 import itertools
 from pathlib import Path
-from typing import BinaryIO, Iterator
+from typing import Annotated, BinaryIO, Iterator
 
 from mgr_module import MgrModule, Option
-from mgrp import EventStream, Request, Response, ServerEvent, route
+from mgrp import EventStream, Field, Request, Response, ServerEvent, route
 
 BLOCK_BYTES = 256 << 10
 
@@ -28,7 +28,7 @@ class Module(MgrModule):
         return self._path(name).open("rb")
 
     @route("GET", "/generated/{blocks}")
-    def generated(self, blocks: int, fail: bool = False) -> Iterator[bytes]:
+    def generated(self, blocks: int, fail: Annotated[bool, Field()] = False) -> Iterator[bytes]:
         """Generate blocks that begin with their number"""
         for number in range(blocks):
             yield str(number).encode().ljust(BLOCK_BYTES, b"\0")
