@@ -24,7 +24,7 @@ public sealed partial class LayerTests
             .. In("Features", "Supervision", "Calls", "Placement", "Documents", "Actions", "Reports"),
             .. In("Control", "Dispatch", "Lifecycle", "Guards"),
             .. In("Runs", "Secrets", "Declarations", "Runtimes", "Sandbox", "Processes", "Packages", "Logs"),
-            .. In("Data", "Settings", "Backend", "Catalog", "Storage", "Options", "Findings", "Tables", "Basics"),
+            .. In("Data", "Settings", "Backend", "Catalog", "Options", "Storage", "Findings", "Tables", "Basics"),
         ],
     };
 

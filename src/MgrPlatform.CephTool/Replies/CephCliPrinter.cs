@@ -1,4 +1,5 @@
 using System.Text;
+using MgrPlatform.CephTool.Formats;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Replies;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using MgrPlatform.CephTool.Replies;
+using MgrPlatform.CephTool.Formats;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration.CommandLines;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using MgrPlatform.CephTool.Replies;
+using MgrPlatform.CephTool.Formats;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Snapshots;

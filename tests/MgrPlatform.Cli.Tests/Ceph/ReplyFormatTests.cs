@@ -1,5 +1,5 @@
 using System.Text;
-using MgrPlatform.CephTool.Replies;
+using MgrPlatform.CephTool.Formats;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.Cli.Tests.Ceph;

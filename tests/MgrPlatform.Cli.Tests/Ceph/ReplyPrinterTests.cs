@@ -1,3 +1,4 @@
+using MgrPlatform.CephTool.Formats;
 using MgrPlatform.CephTool.Replies;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;

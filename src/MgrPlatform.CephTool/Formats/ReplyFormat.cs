@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.CephTool.Replies;
+namespace MgrPlatform.CephTool.Formats;
 
 /// <summary>The parsed value of <c>-f</c>: the format to request from the cluster, and how to convert the reply locally.</summary>
 /// <param name="Requested">The <c>format</c> to send with the command; null for the command's default.</param>
