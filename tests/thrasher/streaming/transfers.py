@@ -13,7 +13,7 @@ from ..waiting import Failure, in_background, poll
 from . import content
 from .site import Site
 
-TIMEOUT = 300
+TIMEOUT = 900  # On a busy machine with two CPUs, a transfer of 4 GiB takes five minutes.
 _numbers = itertools.count(1)
 
 
