@@ -87,7 +87,7 @@ public sealed class ModuleRouteTests
         var services = JsonNode.Parse((await cluster.UntilTextAsync("mgr services", "\"rest\"")).OutputText)!;
         using var client = await ClientAsync(cluster, new Uri($"{services["rest"]}api/v2/module/echo/routes/"));
 
-        // Together they exceed the 512 MiB that rest holds for its clients. Sent all at once, they would time out in the module's queue.
+        // Together they exceed the 512 MiB that may wait for one key. Sent all at once, they would time out in the module's queue.
         List<HttpResponseMessage> responses = [];
         while (responses.Count < 80)
         {
@@ -95,7 +95,7 @@ public sealed class ModuleRouteTests
         }
 
         Assert.Equal(
-            [HttpStatusCode.OK, HttpStatusCode.ServiceUnavailable], responses.Select(static one => one.StatusCode).Distinct().Order());
+            [HttpStatusCode.OK, HttpStatusCode.TooManyRequests], responses.Select(static one => one.StatusCode).Distinct().Order());
         Assert.Contains("small", await client.GetStringAsync("echo/small", Token), StringComparison.Ordinal);
         Assert.Equal((0, 0), (cluster.Module("rest").Restarts, cluster.Module("echo").Restarts));
         responses.ForEach(static response => response.Dispose());

@@ -14,6 +14,7 @@ public sealed class TriggerTests
         class Module(MgrModule):
             NOTIFY_TYPES = ['osd_map']
             asked, served = threading.Event(), threading.Event()
+            notified = False
 
             def flag(self, key):
                 return self.mon_command({'prefix': 'health mute', 'code': key})
@@ -24,7 +25,9 @@ public sealed class TriggerTests
                 self.served.set()
 
             def notify(self, notify_type, notify_id):
-                self.flag('from-notify')
+                if not self.notified:  # The first map is both a change and the notification that every new run gets.
+                    self.notified = True
+                    self.flag('from-notify')
 
             @CLIWriteCommand('flagger go')
             def go(self):
@@ -38,6 +41,7 @@ public sealed class TriggerTests
     private const string JavaScript = """
         import { defineModule } from 'mgrp';
 
+        let sent;
         export default defineModule({
           commands: {
             'flagger go': {
@@ -45,7 +49,7 @@ public sealed class TriggerTests
               handler: async (_, mgr) => (await mgr.sendCommand({ prefix: 'health mute', code: 'from-command' })).stdout,
             },
           },
-          notify: { osd_map: (_, mgr) => mgr.sendCommand({ prefix: 'health mute', code: 'from-notify' }) },
+          notify: { osd_map: (_, mgr) => sent ??= mgr.sendCommand({ prefix: 'health mute', code: 'from-notify' }) },
         });
         """;
 

@@ -101,7 +101,7 @@ public sealed class RuntimeTests
         Assert.Equal("mgrp-shared\n", await File.ReadAllTextAsync($"/proc/{process}/comm", Token));
         Assert.Matches(@"one +python \(shared\) +running", await AskAsync(test, "module ls"));
         Assert.All(names, name => Assert.Equal(name, Assert.Single(test.Module(name).Commands).Signature.Trim()));
-        Assert.StartsWith("dict ", await AskAsync(test, "one"), StringComparison.Ordinal);
+        Assert.StartsWith("ReadOnlyDict ", await AskAsync(test, "one"), StringComparison.Ordinal);
         Assert.Equal(await AskAsync(test, "one"), await AskAsync(test, "two"));
         Assert.Contains("may not read", (await test.CallAsync("blind")).Status, StringComparison.Ordinal);
         await test.UntilAsync("two", _ => Regex.Count(test.Logs("two"), "(printed|logged) two") == 2, "logging");

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
@@ -59,6 +58,7 @@ public sealed class RecordedValueTests
             await test.Backend.SetOptionAsync($"mgr/{module}/{type}", text, Token);
 
             var value = await ReadAsync(test, type);
+            await test.Backend.SetOptionAsync($"mgr/{module}/{type}", null, Token); // One invalid value would stop a .NET module.
 
             if (expected is null && value is not null)
             {
@@ -66,7 +66,7 @@ public sealed class RecordedValueTests
             }
             else if (expected is not null && !IsSame(expected, value))
             {
-                differences.Add($"{key}: {value ?? "the default"} instead of {expected}");
+                differences.Add($"{key}: {value ?? "an error"} instead of {expected}");
             }
         }
 
@@ -90,12 +90,17 @@ public sealed class RecordedValueTests
             && double.TryParse(value, CultureInfo.InvariantCulture, out var read)
             && Math.Round(read, 6) == number);
 
-    /// <returns>Null if the module has fallen back to its default.</returns>
+    /// <returns>Null if the read has failed because the value is invalid.</returns>
     private static async Task<string?> ReadAsync(TestModuleHost test, string option)
     {
         var result = await test.CallAsync("value", ("name", option));
-        Assert.True(result.IsSuccess, result.Status);
-        return JsonElement.Parse(result.OutputText).ValueKind == JsonValueKind.Null ? null : result.OutputText.Trim('"');
+        if (result.IsSuccess)
+        {
+            return result.OutputText.Trim('"');
+        }
+
+        Assert.Contains($"/{option} has an invalid value", result.Status, StringComparison.Ordinal);
+        return null;
     }
 
     private static async Task<TestModuleHost> StartAsync(string module)

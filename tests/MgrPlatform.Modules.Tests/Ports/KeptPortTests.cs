@@ -253,7 +253,7 @@ public sealed class KeptPortTests
         await using var test = await StartAsync();
         var port = await TakeAsync(test, 0);
 
-        test.WriteFile("web", "plugin.json", Manifest[..^1] + """, "sandbox": {"network": {"listen": [9100]}}}""");
+        test.WriteFile("web", "plugin.json", Manifest.Replace("false", """{"network": {"listen": [9100]}}""", StringComparison.Ordinal));
         await ReloadAsync(test);
 
         Assert.StartsWith(

@@ -64,7 +64,7 @@ public sealed class SandboxPolicyTests
     [InlineData(""" "sandbox": true""", "sandbox: must be an object")]
     [InlineData(""" "sandbox": {"files": {"read": ["/a/../b"]}}""", "sandbox.files.read: \"/a/../b\" must be an absolute path")]
     [InlineData(""" "sandbox": {"network": {"connect": 443}}""", "sandbox.network.connect: must be a list")]
-    [InlineData(""" "sandbox": {"programs": false, "programs": true}""", "sandbox.programs: appears twice")]
+    [InlineData(""" "sandbox": {"programs": false, "programs": true}""", "sandbox.programs: the key is repeated")]
     public void A_sandbox_that_cannot_be_enforced_or_read_is_refused(string fields, string problem) =>
         Assert.StartsWith(problem, Assert.Single(Read(fields).Problems), StringComparison.Ordinal);
 

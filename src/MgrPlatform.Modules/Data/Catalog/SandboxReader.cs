@@ -199,11 +199,6 @@ internal sealed partial class SandboxReader(List<string> problems)
             {
                 problems.Add($"{path}.{field.Name}: unknown field; valid fields are {string.Join(", ", known)}");
             }
-            else if (fields.Exists(earlier => earlier.Name == field.Name))
-            {
-                // A reviewer would read the first one, and the last one would count.
-                problems.Add($"{path}.{field.Name}: appears twice; remove one");
-            }
             else
             {
                 fields.Add(field);
