@@ -23,7 +23,9 @@ internal static partial class ModuleWire
             report.Name,
             report.CanRun,
             report.Reason,
-            Converted.GetValue(ImmutableCollectionsMarshal.AsArray(report.Options)!, Options)))];
+            Converted.GetValue(
+                ImmutableCollectionsMarshal.AsArray(report.Options)!,
+                options => Options(report.HasStrictOptions ? [.. options.Select(WithBothLimits)] : options))))];
 
     public static IReadOnlyList<MonCommand> Commands(CommandTable table, MonMap monitors) =>
     [
@@ -70,6 +72,21 @@ internal static partial class ModuleWire
     private static ImmutableSortedDictionary<string, MgrModuleOption> Options(OptionDeclaration[] options) => options
         .DistinctBy(static option => option.Name)
         .ToImmutableSortedDictionary(static option => option.Name, Option, StringComparer.Ordinal);
+
+    /// <summary>Ceph's monitors ignore a range that has only one limit.</summary>
+    private static OptionDeclaration WithBothLimits(OptionDeclaration option)
+    {
+        var (lowest, highest) = option.Type switch
+        {
+            "int" => ("-9223372036854775807", "9223372036854775807"),
+            "uint" or "size" => ("0", "9223372036854775807"),
+            "float" => ("-1e308", "1e308"),
+            "secs" => ("0", "4294967295"),
+            "millisecs" => ("0", "4294967295000"),
+            _ => default((string?, string?)),
+        };
+        return option is { Min: null, Max: null } ? option : option with { Min = option.Min ?? lowest, Max = option.Max ?? highest };
+    }
 
     private static MgrModuleOption Option(OptionDeclaration option) => new()
     {

@@ -89,6 +89,7 @@ internal sealed class HostReports(HostEnvironment env, FeatureRegistry features,
             agent.Declarations.Commands)
         {
             AreOptionsUnknown = agent is { Loaded: null, Description: null, Plugin.Problem: null },
+            HasStrictOptions = agent.Plugin is { IsCephPlugin: false },
         };
     }
 

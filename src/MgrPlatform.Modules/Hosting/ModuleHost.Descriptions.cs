@@ -24,6 +24,7 @@ public sealed partial class ModuleHost
             return new ModuleReport(plugin.Name, plugin.Problem is null, plugin.Problem ?? "", options, [])
             {
                 AreOptionsUnknown = plugin.Problem is null && stored is null,
+                HasStrictOptions = !plugin.IsCephPlugin,
             };
         }
     }

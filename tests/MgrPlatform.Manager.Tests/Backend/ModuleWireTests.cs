@@ -1,5 +1,7 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
+using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Options;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Primitives;
 
@@ -31,6 +33,19 @@ public sealed class ModuleWireTests
     [InlineData(Release.Pacific, MonFeatures.MgrpFormat2)]
     public void Monitors_that_adapt_the_field_to_each_client_get_it(Release release, MonFeatures features) =>
         Assert.Equal(Table.Entries.Select(static entry => entry.Declaration.Signature), Signatures(Table, Monitors(release, features)));
+
+    [Theory]
+    [InlineData(true, "9223372036854775807")]
+    [InlineData(false, "")]
+    public void A_range_gets_both_limits_for_Cephs_monitors_unless_its_module_is_Cephs(bool isStrict, string max)
+    {
+        OptionDeclaration free = new("free", "int", 1, "", "", null, null, [], [], [], Runtime: true);
+        ModuleReport report = new("m", true, "", [free, free with { Name = "days", Min = 1 }], []) { HasStrictOptions = isStrict };
+
+        var options = Assert.Single(ModuleWire.Modules([report])).Options;
+
+        Assert.Equal([("1", max), ("", "")], options.Values.Select(static option => (option.Min, option.Max)));
+    }
 
     [Fact]
     public void A_named_argument_is_published_as_optional_because_Cephs_CLI_asserts_that()

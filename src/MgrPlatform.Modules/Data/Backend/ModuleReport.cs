@@ -11,4 +11,7 @@ public sealed record ModuleReport(
 {
     /// <summary>The module has not been loaded yet, so <see cref="Options"/> has only those that every module has.</summary>
     public bool AreOptionsUnknown { get; init; }
+
+    /// <summary>It cannot read an invalid value. A module for ceph-mgr can.</summary>
+    public bool HasStrictOptions { get; init; }
 }
