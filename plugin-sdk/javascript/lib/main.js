@@ -64,6 +64,10 @@ async function main() {
 
 // Also what a forgotten promise rejects with: Node turns that into an uncaught exception.
 function uncaught(runner, error) {
+  if (require('./transactions.js').isReportedByTransaction(error)) {
+    process.stderr.write(`${traceback(error)}\n`);
+    return;
+  }
   process.stderr.write(`uncaught exception; the module will be restarted\n${traceback(error)}\n`);
   runner.fault(error);
 }

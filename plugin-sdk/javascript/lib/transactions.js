@@ -9,9 +9,16 @@ const WAITS_MS = [10, 20, 40, 80, 160, 320];
 
 /**
  * @typedef {{get(key: string): string | undefined, keys(prefix: string): string[]}} Stored
- * @typedef {{id: number, writes: Map<string, string | null>, isRunning: boolean, isUsedLate: boolean}} Run One call of a function.
+ * @typedef {{id: number, writes: Map<string, string | null>, isRunning: boolean, isUsedLate: boolean, isComplete?: boolean}} Run
+ *   One call of a function.
  * @typedef {ReturnType<typeof watchFlow>} Watch
  */
+
+/** Errors of work that a failed transaction has left behind. Its caller gets the failure, so they need no handler. */
+const reported = new WeakSet();
+
+/** @param {any} error */
+const isReportedByTransaction = (error) => reported.has(error);
 
 /** The store of a transaction's function: its own writes on top of the module's store. */
 class TransactionStore {
@@ -27,7 +34,11 @@ class TransactionStore {
   get #writes() {
     if (!this.#run.isRunning) {
       this.#run.isUsedLate = true;
-      throw new Error('this transaction has ended; use its store only inside its function, and await all work there');
+      const error = new Error('this transaction has ended; use its store only inside its function, and await all work there');
+      if (!this.#run.isComplete) {
+        reported.add(error);
+      }
+      throw error;
     }
     return this.#run.writes;
   }
@@ -164,6 +175,7 @@ async function ensureComplete(run, watch) {
   if (mayWrite || run.isUsedLate) {
     throw new Error(PENDING);
   }
+  run.isComplete = true;
 }
 
-module.exports = { Transactions };
+module.exports = { Transactions, isReportedByTransaction };

@@ -4,6 +4,7 @@ const assert = require('node:assert/strict');
 const { test } = require('node:test');
 const { SortedKeys } = require('../lib/sorted-keys.js');
 const { Store } = require('../lib/store.js');
+const { isReportedByTransaction } = require('../lib/transactions.js');
 
 /** A store whose host accepts every call at once. `ends` gets the parameters of each `end_transaction`. */
 function open() {
@@ -104,7 +105,7 @@ test('Work that outlives the function can run its own transaction', async () => 
 test('A function that returns before its writes stores nothing', async () => {
   const { promise: never } = globalThis.pendingForever = Promise.withResolvers();
   let timer;
-  const late = (own) => () => assert.throws(() => own.set('credit', '5'), /has ended/);
+  const late = (own) => () => assert.throws(() => own.set('credit', '5'), isReportedByTransaction); // So the module keeps running.
   for (const leave of [
     (own) => Promise.resolve().then().then().then().then().then(late(own)),
     (own) => new Promise(setImmediate).then(() => new Promise(setImmediate)).then(late(own)),
