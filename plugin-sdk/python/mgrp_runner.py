@@ -41,6 +41,7 @@ def main(sandbox: Sandbox | None = None) -> None:
         sys.breakpointhook = stop_in_debugger if "MGRP_DEBUG" in os.environ else refuse_breakpoint
 
     sock = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
+    sock.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 20)  # So that a part of a stream takes one write.
     try:
         sock.connect(os.environ["MGRP_SOCKET"])
     except OSError as e:

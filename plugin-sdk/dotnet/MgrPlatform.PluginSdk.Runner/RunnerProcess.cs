@@ -48,6 +48,7 @@ internal sealed partial class RunnerProcess : IDisposable
     public static int Run(RunnerSettings settings, CancellationToken hangUp = default)
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        socket.SendBufferSize = BodyPipe.WindowBytes; // With the default size, each part of a stream takes several writes and wake-ups.
         try
         {
             socket.Connect(new UnixDomainSocketEndPoint(settings.SocketPath));

@@ -97,6 +97,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles 
 
         var socket = await accept;
         await waiting.CancelAsync();
+        socket.SendBufferSize = BodyPipe.WindowBytes; // With the default size, each part of a stream takes several writes and wake-ups.
         _connection = new RpcConnection(new NetworkStream(socket, ownsSocket: true), this, limits, files);
         _connection.Start();
         var hello = await Task.WhenAny(_hello.Task, _connection.Ended).WaitAsync(cancellationToken);

@@ -189,7 +189,10 @@ public sealed class RpcConnection : IAsyncDisposable
         {
             while (true)
             {
-                var read = await reader.ReadAsync(_ended.Token);
+                // The rest of a part then gets a buffer of its size, and one read.
+                var read = splitter.AwaitedLength > ReadBytes
+                    ? await reader.ReadAtLeastAsync(splitter.AwaitedLength, _ended.Token)
+                    : await reader.ReadAsync(_ended.Token);
                 var buffer = TakeMessages(splitter, read.Buffer);
                 if (buffer.Length > _limits.MessageBytes)
                 {
