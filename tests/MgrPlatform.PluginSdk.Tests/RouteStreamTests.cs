@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text;
 using MgrPlatform.PluginSdk.Hosting.Frames;
@@ -51,6 +52,19 @@ public sealed class RouteStreamTests
         Assert.Contains(trace, body!.Pipe!.Failure!.Traceback, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("/pipe", "a pipe or socket")]
+    [InlineData("/written", "Position")]
+    public async Task A_stream_that_would_only_look_complete_is_refused(string path, string advice)
+    {
+        await using var host = await FakeModuleHost.StartAsync<Files>();
+
+        var error = await Assert.ThrowsAnyAsync<Exception>(
+            () => host.OpenRouteAsync(new RouteCall("files", "GET", path), MessageBody.Empty));
+
+        Assert.Contains(advice, error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task An_event_stream_responds_before_its_first_event_and_its_token_is_cancelled_with_it()
     {
@@ -80,7 +94,8 @@ public sealed class RouteStreamTests
 
         pipe.Complete();
         Assert.Equal(expected, await ReadAsync((await handling).Body!));
-        Assert.Contains("\"max_body_bytes\":10", host.Declarations["routes"]!.ToJsonString(), StringComparison.Ordinal);
+        Assert.Contains(
+            """:10,"body_headers":["Content-Range"]""", host.Declarations["routes"]!.ToJsonString(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -105,6 +120,13 @@ public sealed class RouteStreamTests
 
         [ModuleRoute("GET", "/small")]
         public static IResult Small() => Results.Stream(new MemoryStream(new byte[1000]));
+
+        [ModuleRoute("GET", "/pipe")]
+        public static Stream Pipe() =>
+            Process.Start(new ProcessStartInfo("false") { RedirectStandardOutput = true })!.StandardOutput.BaseStream;
+
+        [ModuleRoute("GET", "/written")]
+        public static Stream Written() => new MemoryStream(new byte[3]) { Position = 3 };
 
         [ModuleRoute("GET", "/bytes")]
         public static IResult Bytes() => Results.Bytes(new byte[3 << 20]);
@@ -132,7 +154,7 @@ public sealed class RouteStreamTests
         [ModuleRoute("POST", "/json")]
         public static int Count(Dictionary<string, int> values) => values.Count;
 
-        [ModuleRoute("PUT", "/upload", MaxBodyBytes = 10)]
+        [ModuleRoute("PUT", "/upload", MaxBodyBytes = 10, BodyHeaders = ["Content-Range"])]
         public static async Task<string> UploadAsync(Stream body)
         {
             using var copy = new MemoryStream();

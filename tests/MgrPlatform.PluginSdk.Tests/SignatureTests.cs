@@ -52,7 +52,10 @@ public sealed class SignatureTests
         public static string Admin() => "";
 
         [ModuleRoute("GET", "/download")]
-        public static Stream Download() => Stream.Null;
+        public static Stream[] Download() => [];
+
+        [ModuleRoute("GET", "/file")]
+        public static Task<FileStream> OpenAsync() => Task.FromResult(File.OpenRead("/dev/null"));
 
         [ModuleRoute("GET", "/header")]
         public static string HarmlessHeader([FromHeader] string accept) => accept;

@@ -47,6 +47,12 @@ public sealed class ModuleRouteAttribute(string method, string path) : Attribute
     /// </summary>
     public long MaxBodyBytes { get; init; }
 
+    /// <summary>
+    /// With <see cref="MaxBodyBytes"/>, a request that has <c>Content-Range</c> or <c>Content-Encoding</c> is refused, unless the method
+    /// implements that header and lists it here.
+    /// </summary>
+    public string[] BodyHeaders { get; init; } = [];
+
     /// <summary>One sentence for the OpenAPI document.</summary>
     public string Description { get; init; } = "";
 }

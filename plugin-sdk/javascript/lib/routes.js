@@ -102,17 +102,18 @@ function declareRoutes(routes, handlerOf, commandPermissions) {
     if (!['r', 'rw', 'admin'].includes(perm)) {
       throw new TypeError(`route "${key}": perm is "${perm}"; it must be "r", "rw" or "admin"`);
     }
-    const unknown = unknownProperties(route, ['desc', 'perm', 'schema', 'maxBodyBytes', 'handler']);
+    const unknown = unknownProperties(route, ['desc', 'perm', 'schema', 'maxBodyBytes', 'bodyHeaders', 'handler']);
     const declaration = { method, path, desc: route.desc ?? '', perm, ...declareStream(route, key), ...unknown };
     declared.set(key, { handler: withSchema(handler, route.schema, key), declaration, schema: route.schema ?? {} });
   }
   return declared;
 }
 
-/** @param {{maxBodyBytes?: any, schema?: {body?: unknown}}} route @param {string} key */
-function declareStream({ maxBodyBytes, schema }, key) {
+/** @param {{maxBodyBytes?: any, bodyHeaders?: unknown, schema?: {body?: unknown}}} route @param {string} key */
+function declareStream({ maxBodyBytes, bodyHeaders, schema }, key) {
+  const headers = bodyHeaders === undefined ? {} : { body_headers: bodyHeaders };
   if (maxBodyBytes === undefined) {
-    return {};
+    return headers;
   }
   if (!Number.isSafeInteger(maxBodyBytes) || maxBodyBytes < 1) {
     throw new TypeError(`route "${key}": maxBodyBytes is ${String(maxBodyBytes)}; it must be a positive whole number`);
@@ -120,7 +121,7 @@ function declareStream({ maxBodyBytes, schema }, key) {
   if (schema?.body !== undefined) {
     throw new TypeError(`route "${key}" has maxBodyBytes, so its schema cannot have a body; read request.stream instead`);
   }
-  return { max_body_bytes: maxBodyBytes };
+  return { max_body_bytes: maxBodyBytes, ...headers };
 }
 
 // All requests share this getter. With one for each, V8 would keep them until a full garbage collection.

@@ -27,6 +27,11 @@ async function openBody(source) {
   if (typeof source.arrayBuffer === 'function' && typeof source.slice === 'function') {
     return blobBody(source);
   }
+  if (typeof source.setNoDelay === 'function') { // A net.Socket, which the output of a child process is too.
+    source.destroy();
+    throw new TypeError('a route has returned a pipe or socket, which also ends when its writer fails; '
+      + "return a generator that yields its data, and then checks the program's exit status");
+  }
   if (typeof source.createReadStream === 'function') {
     return openFileHandle(source);
   }

@@ -191,13 +191,10 @@ test('A stream that is not exactly a whole file has no size', async (t) => {
   }
 });
 
-test('The output of a program that exits before the client reads is not lost', async (t) => {
-  const { evaluate, read, note } = await start(t);
+test('The pipe of a program is refused, because its end does not show a failure', async (t) => {
+  const { evaluate } = await start(t);
 
-  const result = await evaluate("spawn('/bin/echo', ['hello']).once('exit', () => notes.write('exited')).stdout");
-  assert.equal(await note(), 'exited');
-
-  assert.equal((await read(result)).text, 'hello\n');
+  await assert.rejects(evaluate("spawn('/bin/echo', ['hello']).stdout"), /exit status/);
 });
 
 test('A source that fails gives an abort with its stack trace', async (t) => {

@@ -102,6 +102,8 @@ export interface Route<S extends string, M> {
   schema?: RouteSchema;
   /** Lets the handler read a body of up to this size from `request.stream`. The schema then cannot have a `body`. */
   maxBodyBytes?: number;
+  /** With `maxBodyBytes`, a request that has one of these headers is refused, unless the handler implements it and lists it here. */
+  bodyHeaders?: readonly ('Content-Range' | 'Content-Encoding')[];
   /**
    * A `RouteError` gives its status. A `CommandError` gives the status for its errno value. Any other exception gives
    * status 500, and its stack trace goes to the module's log.

@@ -160,7 +160,7 @@ class Response:
 
 
 def route(method: str, path: str, *, perm: str | None = None, responses: Mapping[int, Any] | None = None,
-          max_body_bytes: int | None = None) -> Callable[[_F], _F]:
+          max_body_bytes: int | None = None, body_headers: Sequence[str] = ()) -> Callable[[_F], _F]:
     """Serve the method under /api/v2/module/NAME/routes: `@route("GET", "/osds/{id}")`.
 
     The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, what a command returns, or any
@@ -176,7 +176,8 @@ def route(method: str, path: str, *, perm: str | None = None, responses: Mapping
     To stream the response, return an open binary file, an iterator of bytes or str, or an `EventStream`. The SDK closes it. A regular
     file is sent from its current position, and supports `Range`. A generator starts after the status was sent, so an exception in it
     aborts the transfer. With `max_body_bytes`, the method reads a body of up to that size from `request.stream`. Such a method,
-    and every generator, runs on its own thread, at the same time as the module's other handlers.
+    and every generator, runs on its own thread, at the same time as the module's other handlers. A request to it with
+    "Content-Range" or "Content-Encoding" is refused, unless the method implements that header and lists it in `body_headers`.
     """
     verb = str(method).upper()
     if verb not in _METHODS:
@@ -196,6 +197,8 @@ def route(method: str, path: str, *, perm: str | None = None, responses: Mapping
         declaration: dict[str, Any] = {"method": verb, "path": path, "desc": description(function), "perm": perm}
         if max_body_bytes is not None:
             declaration["max_body_bytes"] = max_body_bytes
+        if body_headers:
+            declaration["body_headers"] = [body_headers] if isinstance(body_headers, str) else list(body_headers)
         _Route("%s %s" % (verb, path), declaration, responses).mark(function)
         return function
     return decorate
@@ -300,7 +303,7 @@ class _Route(Handler):
             notes.append("'%s' of the route %s gets the Request; to get {%s} of the path, write %s: str" % (name, method, name, name))
         if signature.unbound and not _command_permissions(cls, method):
             notes.append("'%s' of the route %s keeps its default, and a request that sends it gets status 400; to read it, annotate "
-                         "it with a Field, as in Annotated[int, Field()]" % (signature.unbound[0], method))
+                         "it with a Field, as in Annotated[TYPE, Field()]" % (signature.unbound[0], method))
 
     def declare(self, cls: type, method: str) -> dict[str, Any]:
         needed = _command_permissions(cls, method)

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import io
 import os
-import select
 import stat
 import sys
 from typing import Any
 
 from .server_events import EventStream, ServerEvent
 from .streams import PART_BYTES, OutgoingStream
-
-_CANCEL_CHECK_MS = 250
 
 
 class StreamedBody:
@@ -59,6 +56,8 @@ class _SizedFile(StreamedBody):
     def __init__(self, source: Any, total: int, **more: float):
         super().__init__(source)
         self._start = source.tell()
+        if 0 < total <= self._start:
+            raise ValueError("a route has returned a file that is at its end; call seek(0) first")
         self._size = max(0, total - self._start)
         self.file = {"size": self._size, **more}
 
@@ -71,26 +70,6 @@ class _SizedFile(StreamedBody):
                 raise OSError("the file has become shorter while it was sent; %d bytes are missing" % left)
             stream.write(buffer[:count])
             left -= count
-
-
-class _Pipe(StreamedBody):
-    """Never waits in a read, because a cancel could not interrupt that."""
-
-    def __init__(self, source: Any, raw: io.FileIO):
-        super().__init__(source)
-        self._raw = raw
-
-    def write_to(self, stream: OutgoingStream, first_credit: dict[str, int]) -> None:
-        os.set_blocking(self._raw.fileno(), False)
-        # The buffer can hold data that `poll` does not report. Only the raw file distinguishes a pause from the end.
-        while hasattr(self._source, "read1") and (data := self._source.read1(PART_BYTES)):
-            stream.write(data)
-        readable = select.poll()
-        readable.register(self._raw, select.POLLIN)
-        while (data := self._raw.read(PART_BYTES)) != b"":
-            if data is None:
-                readable.poll(_CANCEL_CHECK_MS)
-            stream.write(data or b"")
 
 
 class _OtherFile(StreamedBody):
@@ -124,16 +103,18 @@ def _open_file(source: Any) -> StreamedBody:
         raise TypeError("a route has returned a file that is not open for reading")
     if type(file) is io.BytesIO:
         with file.getbuffer() as content:
-            return _SizedFile(source, len(content))
+            total = len(content)
+        return _SizedFile(source, total)
     # `fileno` proves nothing: that of a GzipFile is the compressed file.
     raw = file.raw if type(file) in (io.BufferedReader, io.BufferedRandom) else file
     if type(raw) is not io.FileIO:
         return _OtherFile(source)
     file.flush()
     status = os.fstat(raw.fileno())
-    if not stat.S_ISREG(status.st_mode):
-        return _Pipe(source, raw)
-    # The files in /proc have content, but the size 0.
+    if stat.S_ISFIFO(status.st_mode) or stat.S_ISSOCK(status.st_mode):
+        raise TypeError("a route has returned a pipe or socket, which also ends when its writer fails; "
+                        "return a generator that yields its data, and then checks the program's exit status")
+    # Devices and the files in /proc have content, but the size 0.
     return _SizedFile(source, status.st_size, modified_ms=status.st_mtime_ns / 1e6) if status.st_size else _OtherFile(source)
 
 

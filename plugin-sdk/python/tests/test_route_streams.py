@@ -49,13 +49,6 @@ def temporary():
     file.seek(0)
     return file
 
-def pipe():
-    output, pipe.input = os.pipe()
-    os.write(pipe.input, b"header\\nfirst")
-    file = open(output, "rb")
-    file.readline()
-    return file
-
 def chunks(size, count=1 << 60, error=None):
     try:
         for _ in range(count):
@@ -249,16 +242,12 @@ class StreamedResponseTests(StreamCase):
         self.assertEqual(self.note(), "closed")
         self.assert_silent()
 
-    def test_a_pipe_is_sent_as_its_data_arrives_and_closed_while_it_is_silent(self):
-        stream = self.evaluate("watched(pipe())")["stream"]
-        self.runner.send_frame(CREDIT, stream, {"bytes": WINDOW})
-        self.assertEqual(self.next_frame(stream)[2], b"first")
-        self.evaluate("os.write(pipe.input, b'second')")
-        self.assertEqual(self.next_frame(stream)[2], b"second")
-
-        self.runner.send_frame(CANCEL, stream, {"message": "gone"})
-        self.assertEqual(self.note(), "closed")
-        self.assertEqual(self.read(self.evaluate("(pipe(), os.close(pipe.input))[0]")), (b"first", END, {}))
+    def test_a_pipe_and_a_file_at_its_end_are_refused_and_closed(self):
+        for code, advice in [("open(os.pipe()[0], 'rb')", "exit status"), ("at(os.path.getsize(PATH))", "seek")]:
+            with self.assertRaisesRegex(CallFailed, advice):
+                self.evaluate("watched(%s)" % code)
+            self.assertEqual(self.note(), "closed")
+        self.assertEqual(self.read(self.evaluate("io.BytesIO()"))[:2], (b"", END))
 
     def test_the_writer_stays_within_its_credit_and_delays_nothing_else(self):
         for size, parts in [(1, 64), (256 * KIB, 4), (WINDOW * 3, 4)]:

@@ -65,7 +65,7 @@ public sealed partial class MessageShape
         ["initialize.result.options"] = ["unknown_properties", "valid_properties", "name", "type", "default", "desc", "long_desc", "min",
             "max", "enum_allowed", "tags", "see_also", "runtime", "secret"],
         ["initialize.result.routes"] = ["unknown_properties", "valid_properties", "method", "path", "desc", "perm", "body_schema",
-            "max_body_bytes"],
+            "max_body_bytes", "body_headers"],
         ["initialize.result.schedules"] = ["name", "desc", "every", "every_option", "cron", "timezone", "timeout_s"],
         ["is_authorized.params"] = ["session", "args"],
         ["job.result"] = ["result", "state", "progress", "message", "after_s"],

@@ -46,6 +46,19 @@ public sealed class RouteStreamTests : StreamingHost
         await LoggedAsync("the route 'GET /file' failed: its length is not the 10 bytes");
     }
 
+    [Theory]
+    [InlineData("PUT", """{"content-range": "bytes 6-9/10"}""", 400)]
+    [InlineData("PUT", """{"content-encoding": "gzip"}""", 415)]
+    [InlineData("PUT", """{"content-encoding": "identity"}""", 200)]
+    [InlineData("PATCH", """{"content-range": "bytes 6-9/10"}""", 200)]
+    [InlineData("PATCH", """{"content-range": "bytes 6-9/10", "content-encoding": "gzip"}""", 415)]
+    public async Task A_partial_or_encoded_upload_reaches_only_a_handler_that_declares_it(string method, string headers, int status)
+    {
+        var (head, _) = await CallAsync(method, new MessageBody { Bytes = "6789"u8.ToArray() }, headers);
+
+        Assert.Equal(status, (int)head["status"]!);
+    }
+
     [Fact]
     public async Task A_stream_is_aborted_when_its_module_exits()
     {

@@ -16,7 +16,8 @@ public abstract class StreamingHost : IAsyncLifetime
 {
     private const string Declarations = """
         {"routes": [{"method": "GET", "path": "/file"}, {"method": "POST", "path": "/file"},
-                    {"method": "PUT", "path": "/file", "max_body_bytes": 3000000}]}
+                    {"method": "PUT", "path": "/file", "max_body_bytes": 3000000},
+                    {"method": "PATCH", "path": "/file", "max_body_bytes": 10, "body_headers": ["Content-Range"]}]}
         """;
 
     private ModuleAgent _rest = null!;

@@ -194,6 +194,11 @@ internal sealed class RouteTable
             declaration["max_body_bytes"] = route.MaxBodyBytes;
         }
 
+        if (route.BodyHeaders is [_, ..] headers)
+        {
+            declaration["body_headers"] = new JsonArray([.. headers.Select(static name => (JsonNode?)name)]);
+        }
+
         if (binding.Body is not null)
         {
             BodyType.Check(binding, _services?.Json?.Requests ?? RequestJson.Default, Mistakes);

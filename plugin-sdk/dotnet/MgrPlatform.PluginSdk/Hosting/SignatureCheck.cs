@@ -113,6 +113,7 @@ internal sealed class SignatureCheck
                 type.IsAssignableFrom(typeof(JobStep)) ? null : $"returns {NameOf(type)}, which is ignored; return a JobStep",
             nameof(ModuleCommandAttribute) or nameof(ModuleRouteAttribute) when type == typeof(Action<Utf8JsonWriter>) => null,
             nameof(ModuleRouteAttribute) when type == typeof(RouteResponse) || FrameworkTypes.IsHttpResult(type) => null,
+            nameof(ModuleRouteAttribute) when type.IsAssignableTo(typeof(Stream)) => null,
             _ => FindJsonProblem(AsyncSequence.ItemTypeOf(type) ?? type, []),
         };
     }
@@ -138,7 +139,7 @@ internal sealed class SignatureCheck
             || FrameworkTypes.Is(type, "Microsoft.AspNetCore.Mvc.Infrastructure.IConvertToActionResult")
             || type.FullName == "System.Net.Http.HttpResponseMessage" => "whose status is ignored; return an IResult from a route",
         _ when IsTask(type) || AsyncSequence.ItemTypeOf(type) is not null => "which is not awaited inside a result; await it first",
-        _ when type.IsAssignableTo(typeof(Stream)) => "whose content is not read; return a byte array, or Results.Stream from a route",
+        _ when type.IsAssignableTo(typeof(Stream)) => "which is read only as the whole result of a route; return a byte array",
         _ when type.IsAssignableTo(typeof(Delegate)) || type.IsAssignableTo(typeof(MemberInfo)) || type.IsAssignableTo(typeof(Exception))
             || type.FullName is "System.Numerics.BigInteger" or "System.Text.StringBuilder" =>
             "which has no JSON form; return a string or a record",

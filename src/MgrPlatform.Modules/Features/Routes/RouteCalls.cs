@@ -128,7 +128,8 @@ internal sealed class RouteCalls(
             }
 
             var refusal = request.Length > route.MaxBodyBytes ? RouteProblems.TooLarge(route, route.MaxBodyBytes.Value)
-                : _limits.RefuseEarly(route, request) ?? (takesStream ? null : request.ConvertToUtf8());
+                : RouteProblems.RefuseUndeclaredBody(route, request) ?? _limits.RefuseEarly(route, request)
+                ?? (takesStream ? null : request.ConvertToUtf8());
             return reply = refusal ?? await HandleAsync(sender, agent, run, request, match, cancellationToken);
         }
     }

@@ -35,6 +35,9 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
     /// <summary>Set if the route takes its body as a stream.</summary>
     public long? MaxBodyBytes { get; private init; }
 
+    /// <summary>Those of <c>content-range</c> and <c>content-encoding</c> that the handler of a streamed body implements.</summary>
+    public ImmutableArray<string> BodyHeaders { get; private init; } = [];
+
     public string Name { get; } = $"{Method} {Path}";
 
     /// <summary>Two routes with the same shape would match the same requests.</summary>
@@ -94,7 +97,13 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
             MaxBodyBytes = !TryGet(json, "max_body_bytes", out var limit) ? null
                 : Finite(limit) is >= 1 and var bytes && double.IsInteger(bytes) ? long.CreateSaturating(bytes)
                 : throw new FormatException($"'{where}max_body_bytes' must be a whole number above 0"),
+            BodyHeaders = [.. Texts(json, "body_headers", where, max: 2).Select(static name => name.ToLowerInvariant())],
         };
+        if (route.BodyHeaders.Any(name => route.MaxBodyBytes is null || name is not ("content-range" or "content-encoding")))
+        {
+            throw new FormatException($"'{where}body_headers' needs max_body_bytes, and can have only Content-Range and Content-Encoding");
+        }
+
         RefuseDuplicates(route.Segments.Where(IsParameter), $"route '{route.Name}': the parameter");
         string[] asked = [permission, .. misspellings.CheckRoute(json, route.Name)];
         var strictest = Array.TrueForAll(asked, static value => value == "r") ? "r" : "rw";

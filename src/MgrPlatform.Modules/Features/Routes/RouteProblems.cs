@@ -36,7 +36,17 @@ internal static class RouteProblems
     }
 
     public static RouteReply TooLarge(RouteDeclaration route, long limit) =>
-        Of(413, $"the body of a request to '{route.Name}' may have at most {limit} bytes");
+        Of(413, $"the body of a request to '{route.Name}' may have at most {limit} bytes"
+            + (route.MaxBodyBytes is null ? ", because the route does not declare a size for uploads" : ""));
+
+    /// <summary>A handler that copies its stream would otherwise store the tail of a resumed upload as the whole file.</summary>
+    public static RouteReply? RefuseUndeclaredBody(RouteDeclaration route, ForwardedRequest request) =>
+        route.MaxBodyBytes is null ? null
+        : request.FindHeader("content-range") is not null && !route.BodyHeaders.Contains("content-range")
+        ? Of(400, $"the route '{route.Name}' does not accept a Content-Range; send the whole body")
+        : RouteHeaderRules.IsEncoded(request.FindHeader("content-encoding")) && !route.BodyHeaders.Contains("content-encoding")
+        ? Of(415, $"the route '{route.Name}' does not accept a Content-Encoding; send the plain body")
+        : null;
 
     /// <exception cref="FormatException">The response has the mark, but no message.</exception>
     public static RouteReply Complete(RouteReply reply)
