@@ -15,35 +15,19 @@ public sealed class RecordedValueTests
     /// <summary>Ceph rejects these texts, and every SDK accepts them.</summary>
     private static readonly string[] Common = ["bool yes", "bool no", "bool on", "bool off", "uint 18446744073709551615"];
 
-    /// <summary>Ceph rejects these too, and the released Python SDK accepts them.</summary>
-    private static readonly string[] PythonOnly =
-    [
-        "bool ", "int 0x10", "int 9223372036854775808", "int 1_000", "uint -7", "size 4k", "size 16E", "size 1.5G", "size 8 G", "size -1",
-        "secs 0.5", "secs -1", "secs 5S", "uuid 3f6b1b7e",
-    ];
-
-    /// <summary>Ceph rejects these too, and the released JavaScript SDK accepts them.</summary>
-    private static readonly string[] JavaScriptOnly =
-    [
-        "int 9223372036854775808", "size 4k", "size 16E", "size 1.5G", "size 8 G", "size 4Bi", "secs 5S", "uuid 3f6b1b7e",
-    ];
-
-    /// <summary>Ceph rejects these too, and the released .NET SDK accepts them.</summary>
-    private static readonly string[] DotNetOnly = ["secs -1", "secs 0.5", "size -1"];
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>Each module, with the other rejected texts that its SDK accepts for compatibility.</summary>
-    public static IEnumerable<TheoryDataRow<string, string[]>> Modules =>
+    /// <summary>Each module, and whether it keeps running with an invalid value.</summary>
+    public static IEnumerable<TheoryDataRow<string, bool>> Modules =>
     [
-        new("values_py", PythonOnly),
-        new("values_js", JavaScriptOnly),
-        new TheoryDataRow<string, string[]>("values_net", DotNetOnly).WithTrait("matrix", "full"), // Its start is a build.
+        new("values_py", true),
+        new("values_js", true),
+        new TheoryDataRow<string, bool>("values_net", false).WithTrait("matrix", "full"), // Its start is a build.
     ];
 
     [Theory]
     [MemberData(nameof(Modules))]
-    public async Task A_module_reads_each_value_as_Ceph_does(string module, string[] lenient)
+    public async Task A_module_reads_each_value_as_Ceph_does(string module, bool keepsRunning)
     {
         await using var test = await StartAsync(module);
         Assert.Equal(("10000", "500"), (await ReadAsync(test, "int"), await ReadAsync(test, "millisecs"))); // Stored before it started.
@@ -55,10 +39,14 @@ public sealed class RecordedValueTests
             var cells = row.Split('\t');
             var (type, text, key) = (cells[0], cells[1], $"{cells[0]} {cells[1]}");
             var expected = Corrected.GetValueOrDefault(key) ?? cells[2..].FirstOrDefault(static cell => cell != Rejected);
+            if (expected is null && !keepsRunning && !Common.Contains(key))
+            {
+                continue;
+            }
+
             await test.Backend.SetOptionAsync($"mgr/{module}/{type}", text, Token);
 
             var value = await ReadAsync(test, type);
-            await test.Backend.SetOptionAsync($"mgr/{module}/{type}", null, Token); // One invalid value would stop a .NET module.
 
             if (expected is null && value is not null)
             {
@@ -71,7 +59,7 @@ public sealed class RecordedValueTests
         }
 
         Assert.Equal("", string.Join("; ", differences));
-        Assert.Equal(Sorted([.. Common, .. lenient]), Sorted(accepted));
+        Assert.Equal(Sorted(Common), Sorted(accepted));
     }
 
     [Fact]

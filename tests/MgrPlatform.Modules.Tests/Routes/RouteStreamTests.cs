@@ -314,7 +314,7 @@ public sealed class RouteStreamTests : StreamingHost
         _ = WriteAsync(pipe, 3);
 
         Assert.Equal("\0\0\0", Encoding.UTF8.GetString((await CallAsync("PUT", new MessageBody { Pipe = pipe })).Body.Bytes.Span));
-        Assert.Contains("streams need a runner", Assert.Single(Files.Current!.Declarations.Warnings), StringComparison.Ordinal);
+        Assert.Equal([true, true], Files.Current!.Declarations.Warnings.Select(static text => text.Contains("streams need a runner")));
     }
 
     private static void SucceedAnyway(FakeRunner.Call call) =>
