@@ -14,7 +14,9 @@ CLASSES = {
     'Simulation': ['ProgressTests', 'SeedTests'],
 }
 # The projects that have tests with the trait tier=gate. Those of Cli build modules, which needs NuGet.
-GATE_TIER = {'Cli': Uses.NETWORK, 'Conformance': Uses.LOOPBACK, 'Interop': Uses.LOOPBACK, 'Modules': Uses.LOOPBACK}
+GATE_TIER = {
+    'Cli': Uses.NETWORK, 'Commands': Uses.LOOPBACK, 'Conformance': Uses.LOOPBACK, 'Interop': Uses.LOOPBACK, 'Modules': Uses.LOOPBACK,
+}
 LEAVE_FULL_TIER = ['env', *(f'--unset={name}' for name in ('MGRP_CHECK_TYPES', 'MGRP_SEED', 'MGRP_CHAOS_SEED', 'MGRP_FUZZ_SEED')),
                    'MGRP_TESTS=ci']
 

@@ -18,14 +18,6 @@ export interface ClusterOptions {
   observe?: boolean;
 }
 
-export interface ClusterRequestOptions {
-  headers?: Record<string, string>;
-  /** The name of the key. The default is `test`. */
-  caller?: string;
-  /** The default is `full`. */
-  keyKind?: 'full' | 'read_only' | 'module' | 'module_admin';
-}
-
 export interface ClusterResponse {
   status: number;
   /** The body as UTF-8, with invalid bytes replaced. */
@@ -83,12 +75,15 @@ export class Cluster {
     command: string | Record<string, unknown>, output?: unknown, options?: { daemon?: string; errno?: number; message?: string },
   ): Promise<void>;
   /**
-   * Calls a route of the module. A `Uint8Array` is sent as it is, and any other body as JSON. The status is 403 if the key lacks the
-   * route's permission. For an event stream or a response above 64 MiB, use `stream`.
+   * Calls a route of the module, by default with a full key named `test`. A `Uint8Array` is sent as it is, and any other body as JSON.
+   * The status is 403 if the key lacks the route's permission. For an event stream or a response above 64 MiB, use `stream`.
    */
-  request(method: string, path: string, body?: unknown, options?: ClusterRequestOptions): Promise<ClusterResponse>;
+  request(
+    method: string, path: string, body?: unknown,
+    options?: { headers?: Record<string, string>; caller?: string; keyKind?: 'full' | 'read_only' | 'module' | 'module_admin' },
+  ): Promise<ClusterResponse>;
   /** Like `request`, but resolves before the response's body. The test can make other calls while the stream is open. */
-  stream(method: string, path: string, body?: unknown, options?: ClusterRequestOptions): Promise<ClusterStream>;
+  stream(...request: Parameters<Cluster['request']>): Promise<ClusterStream>;
   /** Returns the value of a series or the sum of a histogram, or null if the series does not exist. */
   metric(name: string, labels?: Record<string, string | number>): Promise<number | null>;
   /** Moves the clock by a duration such as `1h30m`, and runs the schedules and job steps that become due. */

@@ -322,7 +322,7 @@ class Module(MgrModule):
         return io.BytesIO(b"0123456789")
 
     @route("GET", "/events")
-    def events(self, request: Request) -> mgrp.EventStream:
+    def send_events(self, request: Request) -> mgrp.EventStream:
         def produce() -> Iterator[mgrp.ServerEvent]:
             yield mgrp.ServerEvent({"up": True}, id=1, event="osd")
             self.log.info("events waiting")

@@ -17,6 +17,7 @@ export class FakeHost {
   constructor(definition) {
     const connection = {
       backlog: 0,
+      closeStreams() {},
       call: async (method, params) => this.#answer(method, params),
       notify: (method, params) => method === 'log' && this.#logs.push(...params.lines),
     };

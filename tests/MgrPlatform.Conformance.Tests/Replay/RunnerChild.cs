@@ -157,9 +157,9 @@ internal sealed class RunnerChild : IAsyncDisposable
                 await _received.Writer.WriteAsync(item);
             }
         }
-        catch (Exception error) when (error is IOException or ObjectDisposedException)
+        catch (Exception error) when (error is IOException or ObjectDisposedException or NotSupportedException)
         {
-            // The runner went away, or the test hung up: both end the conversation.
+            // The runner went away, or the test hung up: both end the conversation. BufferedStream reports a closed stream as unsupported.
         }
         finally
         {
