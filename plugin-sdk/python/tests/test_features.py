@@ -266,10 +266,10 @@ class Secrets(ModuleTest):
         module = self.load(self.BODY, options={"pin": "hunter2"})
         self.assertEqual("pin=abc", module.command("login", token="pin=abc").stdout)
         refused = module.command("login", token="t", pin="hunter2")
-        with self.assertLogs("mgrp") as logged:
+        with self.assertRaisesRegex(RuntimeError, "invalid value") as raised:
             module.module.get_module_option("pin")
         self.assertEqual(-errno.EINVAL, refused.retval)
-        self.assertNotIn("hunter2", refused.stderr + str(logged.output))
+        self.assertNotIn("hunter2", refused.stderr + str(raised.exception))
 
     def test_a_misspelled_secret_argument_fails_the_load(self):
         with RunnerProcess(self.write(self.BODY.replace('["token"', '["tokn"'))) as runner:
