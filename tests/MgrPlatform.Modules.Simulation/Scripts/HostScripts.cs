@@ -11,6 +11,7 @@ internal static class HostScripts
     public static IEnumerable<(string, Func<Script, Task>)> All =>
     [
         ("a manager that lacks the package runs the previous one with its own options", PreviousPackageAsync),
+        ("a previous package gets the options of its own change, which an upgrade has taken over", TakenOverOptionsAsync),
         ("a previous package that has never run may migrate up to the installed store_version", UnusedPreviousPackageAsync),
         ("a previous package does not migrate beyond the installed store_version", NewerPreviousPackageAsync),
         ("an import is judged by the installed package, and not by the previous one", ImportOnPreviousPackageAsync),
@@ -31,6 +32,22 @@ internal static class HostScripts
         var (first, second) = (s.Version(), s.Version());
         s.Standby.Disk.Unfetchable.Add(second.Version);
         await s.InstallAsync(first, second);
+        s.FailOver(isFinal: true);
+        await s.UntilAsync(() => s.Serving?.Code == first, "the start of version 1");
+    }
+
+    private static async Task TakenOverOptionsAsync(Script s)
+    {
+        var (first, second) = (s.Version(), s.Version());
+        var third = s.Version(change: code => code with { Option = first.Option });
+        s.Standby.Disk.Unfetchable.Add(third.Version);
+        await s.InstallAsync(first, second);
+        var writes = Enumerable.Range(0, 2).Select(_ => s.Hold(@"config mgr/notes/\S+")).ToList(); // One for each manager.
+        _ = s.Send(new Order.Rollback(Module, second));
+        await s.ReachAsync(writes[0]);
+        var upgraded = s.Hold(@"rm mgr/\.changes/notes/\S+");
+        _ = s.Send(new Order.Upgrade(third));
+        await s.ReachAsync(upgraded);
         s.FailOver(isFinal: true);
         await s.UntilAsync(() => s.Serving?.Code == first, "the start of version 1");
     }

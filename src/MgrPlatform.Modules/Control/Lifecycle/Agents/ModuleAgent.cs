@@ -131,9 +131,14 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             return last.Seen;
         }
 
-        var options = (TrialChange ?? PendingChange.Find(store, Name)) is { } change && change.IsFor(plugin)
-            ? change.ApplyTo(stored, Name)
-            : stored;
+        var options = (TrialChange ?? PendingChange.Find(store, Name)) switch
+        {
+            { } change when change.IsFor(plugin) => change.ApplyTo(stored, Name),
+
+            // An upgrade takes over an unfinished change of the package that it replaces, and those options still belong to that one.
+            { } change when FindReplacement(plugin) is { } upgrade => change.Without(upgrade.PreviousOptions).ApplyTo(stored, Name),
+            _ => stored,
+        };
         var seen = FindKeptOptions(plugin).Aggregate(options, (kept, option) => kept.With(StoreKey.Of(Name, option.Key), option.Value));
         _lastOptions = new SeenOptions(records, stored, plugin.Folder, seen);
         return seen;
@@ -142,11 +147,14 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <summary>A manager that lacks the installed package runs the previous one, which must not get the options of the upgrade.</summary>
     /// <remarks>The option <c>sandbox</c> is not kept, because its earlier value may give more access.</remarks>
     public IEnumerable<KeyValuePair<string, string?>> FindKeptOptions(Plugin plugin) =>
-        TrialChange is null
-            && PackageRecords.Installations.Find(_env.Backend.Store, Name).Value is { PreviousOptions: { } options } installation
-            && installation.Previous?.Sha256 == Installation.ChecksumOf(plugin.Folder)
-            ? options.Where(static option => option.Key != OperatorSandbox.OptionName)
-            : [];
+        FindReplacement(plugin)?.PreviousOptions?.Where(static option => option.Key != OperatorSandbox.OptionName) ?? [];
+
+    /// <summary>The module's installation, if this code is its previous package.</summary>
+    private Installation? FindReplacement(Plugin plugin) =>
+        TrialChange is null && PackageRecords.Installations.Find(_env.Backend.Store, Name).Value is { Previous: { } previous } installation
+            && previous.Sha256 == Installation.ChecksumOf(plugin.Folder)
+            ? installation
+            : null;
 
     /// <summary>The folder's limits, but for those that an operator has set.</summary>
     public PluginLimits LimitsOf(Plugin plugin, ModuleDeclarations declarations)

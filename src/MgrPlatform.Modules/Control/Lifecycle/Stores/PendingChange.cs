@@ -70,6 +70,9 @@ internal sealed record PendingChange(
     /// <summary>False for the code that the change's package replaces.</summary>
     public bool IsFor(Plugin plugin) => Package is null || Package == Installation.ChecksumOf(plugin.Folder);
 
+    public PendingChange Without(Dictionary<string, string?>? options) =>
+        this with { Options = Options?.Where(option => options?.ContainsKey(option.Key) != true).ToDictionary() };
+
     /// <summary>What the options are once this change is made.</summary>
     public KeySnapshot ApplyTo(KeySnapshot options, string module) =>
         (Options ?? []).Aggregate(options, (changed, option) => changed.With(StoreKey.Of(module, option.Key), option.Value));
