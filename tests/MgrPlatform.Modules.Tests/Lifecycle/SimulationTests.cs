@@ -48,6 +48,8 @@ public sealed class SimulationTests
         var output = await SimulateAsync("3001", "8");
 
         Assert.EndsWith("800 transitions in 8 seeds, of which 0 failed\n", output, StringComparison.Ordinal);
+        output += await SimulateAsync("159042", "1"); // A purge during a step is rare, and this seed has one.
+        Assert.EndsWith("of which 0 failed\n", output, StringComparison.Ordinal);
         string[] cases =
         [
             "commands of constructors", "writes of constructors", "hand-overs",
