@@ -62,6 +62,10 @@ public sealed class SimulationTests
         Assert.All(cases, reached => Assert.Contains(reached, output, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_command_that_outlasts_the_export_of_state_loses_no_write() =>
+        Assert.EndsWith("of which 0 failed\n", await SimulateAsync("159196", "1"), StringComparison.Ordinal);
+
     [Theory]
     [Trait("tier", "gate")]
     [InlineData("1", "1", "--trace")]

@@ -22,6 +22,8 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
     private readonly Queue<TaskCompletionSource> _waiting = [];
     private bool _hasTurn = !hasPredecessor;
     private volatile bool _isOutdated;
+    private bool _isSealed;
+    private int _begunWrites;
     private int _writes;
     private volatile RunPhase _phase;
 
@@ -46,6 +48,9 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
     /// <summary>How many of its writes were stored.</summary>
     public int Writes => Volatile.Read(ref _writes);
 
+    /// <summary>How many of its writes were allowed, whatever their result.</summary>
+    public int BegunWrites => Volatile.Read(ref _begunWrites);
+
     private bool IsStopped => _phase is RunPhase.Superseded or RunPhase.Dismissed or RunPhase.Drained or RunPhase.Killed;
 
     public void SetPhase(RunPhase phase)
@@ -64,6 +69,17 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
         Array.ForEach(refused, waiter => waiter.SetException(Refuse()));
     }
 
+    /// <summary>Refuses all further writes to its store and options.</summary>
+    /// <returns>The final value of <see cref="BegunWrites"/>.</returns>
+    public int Seal()
+    {
+        lock (_lock)
+        {
+            _isSealed = true;
+            return _begunWrites;
+        }
+    }
+
     /// <summary>Makes a write to the module's own store or options.</summary>
     /// <param name="write">It must not be cancellable, because the next run needs to know when it is over.</param>
     public async Task WriteAsync(Func<Task> write, CancellationToken cancellationToken)
@@ -73,6 +89,11 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
         {
             throw new ModuleCallException(
                 -Errno.Stale, "the module's stored data has changed since this run loaded, so the run may not write to it");
+        }
+
+        lock (_lock)
+        {
+            _begunWrites += _isSealed ? throw Refuse() : 1;
         }
 
         await agent.Writes.RunAsync(write).WaitAsync(cancellationToken);

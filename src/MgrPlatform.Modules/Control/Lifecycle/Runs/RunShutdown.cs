@@ -44,8 +44,21 @@ internal sealed class RunShutdown(ModuleAgent agent, HostEnvironment env)
     /// <param name="handOver">Gets the run's state; null if it should export none.</param>
     public async Task CallAsync(ModuleRun run, ShutdownReason reason, StateHandOver? handOver)
     {
+        var (hasCommands, writes) = (run.InFlight > 0, run.Calls?.Changes.BegunWrites);
         var result = await SendAsync(run, reason, exportsState: handOver is not null);
-        handOver?.Keep(result);
+
+        // A command that has outlasted the drain can write after the export, and the successor would undo that with the older state.
+        if (handOver is not null && result is not null && hasCommands && run.Calls?.Changes.Seal() != writes)
+        {
+            const string Line = "the new code starts without state, because the old code has stored data while a command was still running";
+            agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, Line);
+            handOver.Discard();
+        }
+        else
+        {
+            handOver?.Keep(result);
+        }
+
         if (result is not null)
         {
             await run.Runner.Ended.CompletesWithinAsync(ExitTimeout, env.Time, CancellationToken.None);
