@@ -128,12 +128,17 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
     /// <remarks>A package without that field keeps the default with which it was installed.</remarks>
     public static bool FailsHeldChanges(Plugin plugin, KeySnapshot store)
     {
+        // First, because every request to a route passes here, and the result for a gateway does not depend on its package record.
+        if (IsGateway(plugin))
+        {
+            return true;
+        }
+
         var stored = plugin is { Origin: PluginOrigin.Package, Manifest.NamesHeldChanges: false }
             ? PackageRecords.Installations.Find(store, plugin.Name).Value?.Packages
                 .FirstOrDefault(package => package.Sha256 == Installation.ChecksumOf(plugin.Folder))
             : null;
-        return IsGateway(plugin)
-            || (plugin.Manifest is { FailsHeldChanges: true } manifest && stored?.FailsHeldChangesWith(manifest) != false);
+        return plugin.Manifest is { FailsHeldChanges: true } manifest && stored?.FailsHeldChangesWith(manifest) != false;
     }
 
     public ModuleCallException NotMade(string module, string effect) => new(
