@@ -105,7 +105,7 @@ internal sealed class PackageRollback(
     private static CommandException NoPreviousVersion(string module, Installation installed) =>
         new(Errno.NotFound, $"cannot roll back: the cluster keeps no version before {module} {installed.Current.Version}");
 
-    /// <summary>The sender may mean an upgrade that no manager has seen. Undoing the one before would delete the good version.</summary>
+    /// <summary>The sender may mean an upgrade that no manager has seen. Undoing the previous one would delete the good version.</summary>
     private static CommandException RefuseWithoutVersion(string module, Installation installed, bool isGranted, DataPolicy policy)
     {
         var flags = (isGranted ? " --grant" : "") + (policy.IsForced ? " --force" : "") + (policy.Restores ? " --restore-data" : "")

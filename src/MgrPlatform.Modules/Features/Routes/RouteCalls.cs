@@ -90,7 +90,7 @@ internal sealed class RouteCalls(
         RouteDeclaration? route = null;
         while (await agent.Gate.CallAsync(OnlyReads, SendAsync, Refuse, cancellationToken) is null)
         {
-            // Outside the gate, because a slow client must not delay a reload.
+            // Outside CallGate, because a slow client must not delay a reload.
             var limit = (int)Math.Min(MessageBody.MaxWholeBytes, route!.MaxBodyBytes ?? long.MaxValue);
             var pipe = request.Body.Pipe!;
             if (request.Length > limit
@@ -104,7 +104,7 @@ internal sealed class RouteCalls(
 
         return reply!;
 
-        // The gate may repeat such a request, which it could not do with a stream.
+        // CallGate may repeat such a request, which it could not do with a stream.
         bool OnlyReads(ModuleRun run) => request is { Method: "GET", Body.Pipe: null };
 
         RouteReply? Refuse()
@@ -116,7 +116,7 @@ internal sealed class RouteCalls(
         // Returns null if the route needs a body whole that is still a stream.
         async Task<RouteReply?> SendAsync(ModuleRun run)
         {
-            reply?.Body.Dispose(); // The gate repeats the request, and nothing of that response has been sent.
+            reply?.Body.Dispose(); // CallGate repeats the request, and nothing of that response has been sent.
 
             // Matched against the run that handles it: an upgrade may have changed the route's permission.
             var match = RouteMatch.Find(agent.Name, run.Declarations.All<RouteDeclaration>(), request.Method, request.Path);

@@ -17,7 +17,7 @@ public sealed record RunnerCall(Task<JsonElement> Reply, Action Cancel)
     /// <summary>Once <see cref="Reply"/> has succeeded, returns the body next to it, if any. The caller disposes that.</summary>
     internal Func<MessageBody?>? ReadBody { get; init; }
 
-    /// <summary>Cancels a call whose result nobody will read. If that still comes, its stream is cancelled too.</summary>
+    /// <summary>Cancels a call whose result is no longer needed. If that still arrives, its stream is cancelled too.</summary>
     internal void Abandon()
     {
         Cancel();
