@@ -8,8 +8,8 @@ from __future__ import annotations
 import binascii
 import json
 import struct
-import threading
 import time
+from contextvars import ContextVar
 
 from .errors import HostError
 
@@ -79,17 +79,17 @@ class _Batch:
         self.results: Optional[dict[Any, Any]] = None
 
 
-class Batches(threading.local):
-    """Each thread has its own batches. A method returns None when the caller has to ask the host for this one daemon."""
+class Batches:
+    """Each thread and task has its own batches. A method returns None when the caller has to ask the host for this one daemon."""
 
     def __init__(self, request: Request, clock: Callable[[], float] = time.monotonic) -> None:
         self._request = request
         self._clock = clock
-        self._batches: dict[Key, _Batch] = {}
+        self._batches: ContextVar[Optional[dict[Key, _Batch]]] = ContextVar("batches", default=None)
 
     def clear(self) -> None:
         """Called around each command and notification, which must not see data that is older than they are."""
-        self._batches.clear()
+        self._batches.set(None)
 
     def texts(self, method: str, service: str, daemon: str) -> Optional[dict[str, str]]:
         """The result of `get_metadata` or `get_daemon_status`."""
@@ -133,11 +133,13 @@ class Batches(threading.local):
 
     def _find(self, key: Key, daemon: Any) -> Any:
         now = self._clock()
-        batch = self._batches.get(key)
+        if (batches := self._batches.get()) is None:
+            self._batches.set(batches := {})
+        batch = batches.get(key)
         if batch is None or now > batch.expires:
-            if len(self._batches) >= _MOST_BATCHES:
-                self._batches.clear()
-            batch = self._batches[key] = _Batch(now + _WINDOW_SECONDS)
+            if len(batches) >= _MOST_BATCHES:
+                batches.clear()
+            batch = batches[key] = _Batch(now + _WINDOW_SECONDS)
         if batch.results is None:
             batch.calls += 1
             batch.asked.add(daemon)

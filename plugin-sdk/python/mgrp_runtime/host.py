@@ -6,8 +6,9 @@ import errno
 import json
 import threading
 import time
+from contextvars import ContextVar
 
-from . import flow, scope, transfer
+from . import event_loop, flow, scope, transfer
 from .batches import Batches, read_counter_table
 from .ceph_options import CephOptions
 from .databases import Databases
@@ -35,6 +36,9 @@ if TYPE_CHECKING:
 
 _REMOTE_PATIENCE = 5.0
 _LOG_LEVELS = ("debug", "info", "sec", "warning", "error")
+
+_session: "ContextVar[Optional[int]]" = ContextVar("session", default=None)
+_caller = ContextVar("caller", default="")
 
 
 def without_labels(daemons: "Mapping[str, Mapping[str, Any]]") -> "Dict[str, Dict[str, Any]]":
@@ -77,7 +81,8 @@ class Host:
         """Written for ceph-mgr, without a manifest: it is allowed everything, and expects of every call what ceph-mgr does."""
         self.options = Options(stored_texts(init, "options"), self.mgr_id, self.module, self.is_ceph_module)
         self._documents = Documents(channel.request, init.get("documents") != "private", scope.current().documents())
-        self._session = threading.local()
+        self.own_commands: "Sequence[str]" = ()
+        """The prefixes of the module's commands."""
         self.latest_transaction: "Optional[flow.Run]" = None
         self.batches = Batches(channel.request)
         self.queries = PerfQueries(channel.request)
@@ -225,7 +230,8 @@ class Host:
         self.store.write(key, value, lambda accepted: self._write("set_store", {"key": key, "value": value}, accepted))
 
     def begin_transaction(self) -> int:
-        return self._channel.request("begin_transaction", {"within": flow.here.within} if flow.here.within else {})["transaction"]
+        within = flow.here().within
+        return self._channel.request("begin_transaction", {"within": within} if within else {})["transaction"]
 
     def commit_transaction(self, number: int, writes: "Mapping[str, Optional[str]]") -> None:
         self._channel.request("end_transaction", {"transaction": number, "writes": writes})
@@ -301,22 +307,22 @@ class Host:
 
     @property
     def session(self) -> "Optional[int]":
-        """Who called the command that this thread is answering."""
-        return getattr(self._session, "number", None)
+        """Who called the command that this thread or task is answering."""
+        return _session.get()
 
     @session.setter
     def session(self, number: "Optional[int]") -> None:
-        self._session.number = number
+        _session.set(number)
         self.batches.clear()
 
     @property
     def caller(self) -> str:
         """The name of that caller."""
-        return getattr(self._session, "caller", "")
+        return _caller.get()
 
     @caller.setter
     def caller(self, name: str) -> None:
-        self._session.caller = name
+        _caller.set(name)
 
     def is_authorized(self, arguments: "Mapping[str, str]") -> bool:
         session = self.session
@@ -329,6 +335,8 @@ class Host:
         """Start a command; `completion.complete(retval, stdout, stderr)` is called once, with a failure if need be."""
         if isinstance(command, str):
             command = json.loads(command)
+        if target in ("mon", "mgr", "mon-mgr") and isinstance(command, dict):
+            self._refuse_own_command_on_loop(str(command.get("prefix")))
         problem = _find_non_finite(command)
         if problem:
             completion.complete(-errno.EINVAL, "", problem)
@@ -346,7 +354,7 @@ class Host:
             if plain:
                 completion.complete(*answer)
             else:
-                self._later(lambda: completion.complete(*answer))
+                self._later(lambda: event_loop.finish(completion.complete(*answer)))
 
         params = {"target": target, "id": str(daemon), "cmd": command, "tag": tag or None}
         if isinstance(inbuf, bytes):
@@ -363,9 +371,18 @@ class Host:
         return answer.get("retval", 0), _output(answer), answer.get("stderr") or ""
 
     def send_line(self, line: str, inbuf: str) -> "Tuple[int, Any, str]":
+        self._refuse_own_command_on_loop(line)
         params = {"target": "mon", "cmd": {"prefix": line}, "is_line": True, "inbuf": inbuf}
         reply = self._channel.request("send_command", flow.with_transactions(params))
         return reply.get("retval", 0), _output(reply), reply.get("stderr") or ""
+
+    def _refuse_own_command_on_loop(self, line: str) -> None:
+        """Even a plain command can be queued behind an async one."""
+        if event_loop.is_on_loop():
+            words = " ".join(line.split()).removeprefix("ceph ") + " "
+            for prefix in self.own_commands:
+                if words.startswith(prefix + " "):
+                    event_loop.refuse_on_loop("sending the module's own command '%s'" % prefix)
 
     def start_job(self, job: "Mapping[str, Any]") -> None:
         self._channel.request("start_job", job)
@@ -374,6 +391,7 @@ class Host:
         return self._channel.request("list_jobs", {})["jobs"]
 
     def call_route(self, call: "Mapping[str, Any]") -> "Dict[str, Any]":
+        event_loop.refuse_on_loop("call_route")  # As in `remote`.
         return self._channel.request("call_route", flow.with_transactions(dict(call)))
 
     def remote(self, module: str, method: str, args: "Sequence[Any]", kwargs: "Mapping[str, Any]") -> "Any":
@@ -382,6 +400,7 @@ class Host:
         ImportError when the module does not run, NameError when it has no such method; its own failure is a RuntimeError.
         A module that is just starting is waited for, as in ceph-mgr, where all are loaded before any of them runs.
         """
+        event_loop.refuse_on_loop("remote")  # The other module may call this one, or be waiting for it already.
         params = flow.with_transactions({"module": module, "method": method})
         params.update(transfer.pack_arguments(args, kwargs))
         patience = time.monotonic() + _REMOTE_PATIENCE

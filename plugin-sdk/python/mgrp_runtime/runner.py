@@ -12,7 +12,7 @@ import time
 
 from . import host as host_module
 from . import PROTOCOL, VERSION, ceph_patches, databases, handover, idle_memory, lazy_imports, logs, lost_commands, remote_methods
-from . import flow, scope, transfer
+from . import event_loop, flow, scope, transfer
 from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure, describe
 from .handlers import Handlers
@@ -21,7 +21,7 @@ from .profile_requests import ProfileRequests
 from .replies import deliberate_error, failed_reply, refused_reply, to_reply
 from .schedule_runs import ScheduleRuns
 from .settings import stored_texts
-from .wire import Connection, encode, triggered_by
+from .wire import Connection, encode
 from .workers import Workers
 
 TYPE_CHECKING = False
@@ -144,7 +144,7 @@ class Runner:
                 return
             try:
                 try:
-                    result = flow.call(job, within or (), None, is_request=True)
+                    result = flow.call(job, flow.Flow(within or (), is_request=True))
                 finally:
                     self._flush_metrics()
                 if not isinstance(result, bytes):
@@ -364,7 +364,7 @@ class Runner:
         self._routes.start(number, params, self._streaming_routes)
 
     def _handle_route(self, key: str, params: "Any") -> "Any":
-        return flow.call(lambda: self._handle("route", key, params), params.get("within") or (), None, is_request=True)
+        return flow.call(lambda: self._handle("route", key, params), flow.Flow(params.get("within") or (), is_request=True))
 
     def _on_describe_routes(self, number: int, params: "Any") -> None:
         from .routes import describe_routes
@@ -375,7 +375,7 @@ class Runner:
         if self._module is None or self._host is None:
             raise ProtocolFailure("there is no module yet", errno=-errno.EAGAIN)
         self._host.batches.clear()
-        with triggered_by(trigger=kind, schedule=key) if kind == "schedule" else triggered_by(trigger=kind):
+        with flow.triggered_by(trigger=kind, schedule=key) if kind == "schedule" else flow.triggered_by(trigger=kind):
             return self._handlers.call(self._module, kind, key, params)
 
     def _on_notify(self, number: int, params: "Any") -> None:
@@ -462,9 +462,9 @@ def _construct_standby(cls: "Any", active: "Any", name: str) -> "Any":
 def _call_command(module: "Any", cmd: "Dict[str, Any]", inbuf: "Any") -> "Any":
     handler = getattr(module, "_handle_command", None)
     if handler is not None:
-        return handler(inbuf, cmd)
+        return event_loop.finish(handler(inbuf, cmd))
     handler = module.handle_command  # Kraken's mgr_module has this alone, with or without inbuf
-    return handler(cmd) if handler.__code__.co_argcount == 2 else handler(inbuf, cmd)
+    return event_loop.finish(handler(cmd) if handler.__code__.co_argcount == 2 else handler(inbuf, cmd))
 
 
 def _input(params: "Any") -> "Any":

@@ -13,6 +13,7 @@ class Scope:
     # `host` and `logs` import this module, so it cannot name their types. `host.current()` returns the typed host.
     host: Any = None
     log: Any = None
+    loop: Any = None  # Set by `event_loop` for the first coroutine.
     lost_commands: Any = None  # Set only while the runner loads the module.
 
     def private_plugin(self, name: str, path: str, entry: Optional[str]) -> Any:

@@ -9,9 +9,10 @@ import json
 import sys
 import threading
 import weakref
+from collections import abc
 from typing import Any, Callable, TypeVar
 
-from . import flow
+from . import event_loop, flow
 from .errors import HostError
 from .host import current
 from .settings import LocalCopy
@@ -74,9 +75,10 @@ def transaction(function: Callable[[Transaction], T]) -> T:
 
     A module's transactions run one at a time. The writes to `store` are stored together or not at all, and none is stored if the
     function raises an exception, or returns while a thread that has `store` is still working. A call of `MgrModule.set_store` is not
-    part of the transaction. Transactions cannot be nested.
+    part of the transaction. Transactions cannot be nested, and the function cannot be async.
     """
-    outer = flow.here.run if flow.here.run is not None and flow.here.run.is_running else None
+    here = flow.here()
+    outer = here.run if here.run is not None and here.run.is_running else None
     if outer is not None and outer.thread == threading.get_ident():
         raise RuntimeError("transactions cannot be nested; pass the store of the outer transaction to the code that needs it")
     flow.follow_threads()
@@ -102,11 +104,16 @@ def transaction(function: Callable[[Transaction], T]) -> T:
 
 
 def _collect(store: Transaction, run: flow.Run, function: Callable[[Transaction], T]) -> tuple[T, dict[str, str | None], weakref.ref[Any]]:
+    inner = flow.Flow(flow.here().within, run, flow.here().is_request)
     try:
-        result = flow.call(lambda: function(store), flow.here.within, run, flow.here.is_request)
+        result = flow.call(lambda: function(store), inner)
     finally:
         writes = store._close()
-    if hasattr(result, "send") and hasattr(result, "throw"):  # A coroutine or a generator, whose body has not run.
+    # Every task and callback that the function has given to an event loop has a copy of the context, which keeps `inner` alive.
+    context = weakref.ref(inner)
+    run.work.append(lambda: context() is not None)
+    if isinstance(result, (abc.Coroutine, abc.Generator, abc.AsyncGenerator)):  # Its body has not run.
+        event_loop.discard(result)
         raise TypeError("the function of a transaction must be a plain function, without 'async' or 'yield'")
     return result, writes, weakref.ref(store)
 
@@ -119,13 +126,13 @@ def _ensure_complete(run: flow.Run, store: weakref.ref[Any]) -> None:
     if may_write():
         gc.collect()
     if may_write() or run.is_used_late:
-        raise RuntimeError("nothing was stored, because the transaction's function returned while a thread that has its store was still "
-                           "pending; wait for that thread in the function")
+        raise RuntimeError("nothing was stored, because the transaction's function returned while a thread or task that has its store "
+                           "was still pending; wait for it in the function")
 
 
 def _may_wait_for_this_thread(run: flow.Run) -> bool:
     """A function can pass work to a thread that it has not started, through a queue. A request of the host is not such work."""
-    if not run.is_running or flow.here.is_request:
+    if not run.is_running or flow.here().is_request:
         return False
     frame = sys._current_frames().get(run.thread)
     return frame is not None and frame.f_globals.get("__name__") == "threading"

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import errno
 import itertools
 import json
@@ -13,14 +12,14 @@ import sys
 import threading
 from _thread import allocate_lock
 
-from . import attribution, frames, idle_memory, message_files
+from . import attribution, flow, frames, idle_memory, message_files
 from .errors import CALL_FAILED, PARSE_ERROR, HostError
 from .kept_sockets import KeptSockets
 from .tables import json_default
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Callable, Dict, Iterator, List, Optional
+    from typing import Any, Callable, Dict, List, Optional
 
     from .streams import Streams
 
@@ -38,11 +37,8 @@ CALL_TIMEOUT = 30 * 86400.0 if "MGRP_DEBUG" in os.environ else 120.0
 _CALLS_WITHOUT_TIMEOUT = ("remote", "call_route", "begin_transaction")
 _HEAD_BYTES = 128  # More than a message needs around its parameters or result.
 
-# For the action log. Each kind of request has its own threads; the module's own threads count as `serve`.
+# For the action log.
 _TRIGGERED_CALLS = ("send_command", "remote", "set_module_option", "start_job", "begin_transaction")
-_TRIGGERS = {"mgr.command": "command", "mgr.notify": "notify", "mgr.remote": "remote", "mgr.shutdown": "shutdown",
-             "mgr.stream": "route"}
-_handling = threading.local()
 
 # The compact form costs less to write and to read; NaN is not JSON and would make the host hang up.
 _write = json.JSONEncoder(separators=(",", ":"), allow_nan=False, ensure_ascii=False, default=json_default).encode
@@ -52,16 +48,6 @@ decode = json.JSONDecoder().decode
 def encode(value: "Any") -> bytes:
     """JSON in UTF-8. Half of a surrogate pair, which UTF-8 cannot say, becomes a question mark."""
     return _write(value).encode("utf-8", "replace")
-
-
-@contextlib.contextmanager
-def triggered_by(**fields: str) -> "Iterator[None]":
-    """For work whose kind the name of its thread does not show."""
-    _handling.fields = fields
-    try:
-        yield
-    finally:
-        _handling.fields = {}
 
 
 class _Call:
@@ -187,8 +173,7 @@ class Connection:
     def _start(self, call: _Call, params: "Any") -> int:
         number = next(self._ids)
         if call.method in _TRIGGERED_CALLS:
-            params = dict(params, trigger=_TRIGGERS.get(threading.current_thread().name, "serve"))
-            params.update(getattr(_handling, "fields", ()))
+            params = dict(params, **flow.trigger())
         line = self._line(b'"id":%d,"method":%s,"params' % (number, encode(call.method)), encode(params), call.method)
         self._calls[number] = call
         if self._closed:

@@ -86,7 +86,7 @@ class Transactions(unittest.TestCase):
                 while sys._current_frames()[outer].f_code.co_name != "wait":
                     pass
                 try:
-                    flow.call(lambda: mgrp.transaction(lambda store: store.set_store("credit", "5")), (), None, is_request)
+                    flow.call(lambda: mgrp.transaction(lambda store: store.set_store("credit", "5")), flow.Flow(is_request=is_request))
                 except HostError:
                     pass
                 done.set()
