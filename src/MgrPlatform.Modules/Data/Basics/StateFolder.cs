@@ -5,6 +5,7 @@ namespace MgrPlatform.Modules.Data.Basics;
 /// <summary>A host's state directory, whose content only the host's user may access.</summary>
 internal static class StateFolder
 {
+    public const string Cache = "cache";
     public const string Data = "data";
     public const string Declarations = "declarations";
     public const string Documents = "documents";
@@ -56,7 +57,7 @@ internal static class StateFolder
 
     internal static void MakeSubfoldersPrivate(string path)
     {
-        foreach (var name in (string[])[Data, Declarations, Documents, Packages, Plugins, Run])
+        foreach (var name in (string[])[Cache, Data, Declarations, Documents, Packages, Plugins, Run])
         {
             var folder = Path.Combine(path, name);
             if (Posix.TryStat(folder) is { } stat && (!stat.IsDirectory || stat.Owner != Posix.EffectiveUser))

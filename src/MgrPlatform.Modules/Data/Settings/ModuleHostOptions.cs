@@ -163,4 +163,6 @@ public sealed record ModuleHostOptions
     internal string PackageDirectory => Path.GetFullPath(Path.Combine(StateDirectory, StateFolder.Packages));
 
     internal string DataFolderOf(string module) => Path.Combine(StateDirectory, StateFolder.Data, module);
+
+    internal string CacheFolderOf(string module) => Path.GetFullPath(Path.Combine(StateDirectory, StateFolder.Cache, module));
 }

@@ -9,6 +9,7 @@ using MgrPlatform.Modules.Features.Reports;
 using MgrPlatform.Modules.Runs.Logs;
 using MgrPlatform.Modules.Runs.Processes;
 using MgrPlatform.Modules.Runs.Runtimes;
+using MgrPlatform.Modules.Runs.Runtimes.Child;
 using MgrPlatform.Modules.Runs.Runtimes.Sampling;
 using Microsoft.Extensions.Logging;
 
@@ -218,7 +219,7 @@ internal sealed class ModuleWatchdog(
         // A run is not blamed for what its predecessor wrote last. It keeps the baseline that was measured while it was loading.
         if (!_data.TryGetValue(agent.Name, out var watch) || (watch.Run is not null && watch.Run != run))
         {
-            _data[agent.Name] = watch = new DataWatch(new DataFolderMeter(Path.GetFullPath(env.Options.DataFolderOf(agent.Name))));
+            _data[agent.Name] = watch = new DataWatch(CreateMeter(agent.Name));
         }
 
         watch.Run = run;
@@ -236,6 +237,16 @@ internal sealed class ModuleWatchdog(
         return isOver && hasGrown
             ? $"its data directory grew to {bytes / Mebibyte} MiB; its limit is {limits.DataMib} MiB {Advice(agent.Name, "data_mib")}"
             : null;
+    }
+
+    private DataFolderMeter CreateMeter(string module)
+    {
+        var caches = env.Options.CacheFolderOf(module);
+        return new DataFolderMeter(Path.GetFullPath(env.Options.DataFolderOf(module)), Total) { Second = caches };
+
+        long Total(IEnumerable<(string Path, long Bytes)> files, TimeSpan now) => files
+            .AggregateBy(file => file.Path.StartsWith(caches, StringComparison.Ordinal), 0L, static (sum, file) => sum + file.Bytes)
+            .Sum(static part => part.Key ? Math.Max(0, part.Value - ModuleCaches.FreeBytes) : part.Value);
     }
 
     private sealed record DataWatch(DataFolderMeter Meter)

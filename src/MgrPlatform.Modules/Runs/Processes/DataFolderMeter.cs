@@ -24,6 +24,11 @@ internal sealed class DataFolderMeter(string folder, Func<IEnumerable<(string Pa
     private TimeSpan? _walkedAt;
     private TimeSpan? _cpuAtWalk;
 
+    /// <summary>Another directory whose files are measured too.</summary>
+    public string? Second { get; init; }
+
+    private string[] Folders => Second is null ? [folder] : [folder, Second];
+
     /// <returns>The size, if a measurement has completed since the last call.</returns>
     public long? Poll(ProcessUsage? usage, TimeSpan now)
     {
@@ -39,7 +44,7 @@ internal sealed class DataFolderMeter(string folder, Func<IEnumerable<(string Pa
         if (elapsed >= PausePerEntry * _size.Entries && (elapsed >= IdleInterval || usage?.CpuTime - _cpuAtWalk >= WritingCpuTime))
         {
             (_cpuAtWalk, _walkedAt) = (usage?.CpuTime, now);
-            var deleted = (usage?.DeletedFiles ?? []).Where(file => file.Path.StartsWith(folder + '/', StringComparison.Ordinal));
+            var deleted = (usage?.DeletedFiles ?? []).Where(file => Array.Exists(Folders, own => Posix.IsWithin(file.Path, own)));
             _walk = Task.Run(() => Measure(deleted, now));
         }
 
@@ -57,7 +62,7 @@ internal sealed class DataFolderMeter(string folder, Func<IEnumerable<(string Pa
     /// <summary>Does not follow links.</summary>
     private IEnumerable<(string Path, long Bytes)> Walk(Action onEntry)
     {
-        var directories = new Stack<string>([folder]);
+        var directories = new Stack<string>(Folders);
         while (directories.TryPop(out var directory))
         {
             foreach (var path in List(directory))

@@ -22,6 +22,7 @@ internal sealed class ModuleRuntimes(HostEnvironment env, RunFolder folders, Sha
     private readonly ConcurrentQueue<string> _leaks = new();
     private readonly PluginBuilds _builds = new(env.Options, inputs);
     private readonly PythonParents _parents = new(env, folders.FullName);
+    private readonly ModuleCaches _caches = new(env.Options);
     private readonly ModuleDebugger? _debugger = env.Options.Debug is { } debug ? new(env.Options, debug, folders.FullName) : null;
 
     /// <summary>The runs inside the manager that could not be unloaded.</summary>
@@ -54,7 +55,7 @@ internal sealed class ModuleRuntimes(HostEnvironment env, RunFolder folders, Sha
 
     private bool IsInProcess(RunnerStart start) => start.HasHostIsolation && env.Options.LoadsInProcess;
 
-    private ChildRuntime With(ILaunchPlanner planner) => new(planner, env.Options, folders, PlaceAsync);
+    private ChildRuntime With(ILaunchPlanner planner) => new(planner, env.Options, folders, _caches, PlaceAsync);
 
     private async Task<IRunProcess> PlaceAsync(RunLaunch launch, CancellationToken cancellationToken)
     {

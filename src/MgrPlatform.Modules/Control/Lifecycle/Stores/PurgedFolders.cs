@@ -120,6 +120,11 @@ internal sealed class PurgedFolders(HostEnvironment env, ModuleDirectory modules
                     DeleteContent(folder);
                 }
 
+                if (new DirectoryInfo(env.Options.CacheFolderOf(module)) is { Exists: true } caches)
+                {
+                    DeleteContent(caches);
+                }
+
                 PrivateFolder.Ensure(folder.Parent!.FullName);
                 File.WriteAllBytes(marker, []);
             }

@@ -18,7 +18,8 @@ namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 /// timeout.
 /// </summary>
 internal sealed class ChildRuntime(
-    ILaunchPlanner planner, ModuleHostOptions options, RunFolder folders, Func<RunLaunch, CancellationToken, Task<IRunProcess>> place)
+    ILaunchPlanner planner, ModuleHostOptions options, RunFolder folders, ModuleCaches caches,
+    Func<RunLaunch, CancellationToken, Task<IRunProcess>> place)
     : IRuntime
 {
     private static readonly TimeSpan AttachTimeout = TimeSpan.FromMinutes(15);
@@ -69,6 +70,12 @@ internal sealed class ChildRuntime(
         {
             environment = environment.SetItem(ProfilePipes.Variable, pipes.Prefix);
             start.Confinement?.Rules.AllowWriting([pipes.Requests, pipes.Responses], mayExecute: false);
+        }
+
+        if (plan.Engine is "python" or "node" or "jint" && caches.Prepare(start) is { } cache)
+        {
+            environment = environment.SetItem(ModuleCaches.Variable, cache);
+            start.Confinement?.Rules.AllowWriting([cache], mayExecute: false);
         }
 
         var files = new MessageFiles(folder, Path.Combine(folders.OnDisk, $"{Path.GetFileName(folder)}.messages"), options.Connection);
