@@ -44,7 +44,7 @@ def _watch(run: int, runner: subprocess.Popen[bytes]) -> None:
     for reader in readers:
         reader.join(0.2)  # A child of the module may keep the pipe open.
     del _runners[run]
-    _send(run, exit=code if code >= 0 else 128 - code)
+    _send(run, exit=code, **({"signal": -code} if code < 0 else {}))
 
 
 def _start(run: int, environment: dict[str, str]) -> None:

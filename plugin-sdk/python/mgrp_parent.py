@@ -1,8 +1,8 @@
 """A python3 that has the SDK loaded and forks a runner for each module, so that they share its memory and its start.
 
 The host writes a JSON line for each: `{"id", "environment", "stdout", "stderr", "sandbox"}`, with the paths of its pipes. It reads
-`{"id", "pid"}` and later `{"id", "exit"}`, or `{"id", "refused"}` if this Python cannot set up a sandbox. This process ends with its stdin,
-and never has a second thread: a fork would copy that one's locks.
+`{"id", "pid"}` and later `{"id", "exit", "signal"}`, or `{"id", "refused"}` if this Python cannot set up a sandbox. This process ends with
+its stdin, and never has a second thread: a fork would copy that one's locks.
 
 With the directory of Ceph's modules as its argument, it also loads their common libraries. It exits with 0 when those have changed on
 disk, or when it has had no runner for a while. The host then starts another fork server when it needs one.
@@ -121,7 +121,7 @@ def main() -> None:
             os.read(woken, 4096)
             while runs and (ended := os.waitpid(-1, os.WNOHANG))[0]:
                 code = os.waitstatus_to_exitcode(ended[1])
-                _tell(id=runs.pop(ended[0]), exit=code if code >= 0 else 128 - code)
+                _tell(id=runs.pop(ended[0]), exit=code, **({"signal": -code} if code < 0 else {}))
             continue
         if not ready or not (more := os.read(0, 65536)):
             return

@@ -8,10 +8,10 @@ public static unsafe class SupervisorLoop
 
     /// <summary>Returns when a child process has exited, and reaps it.</summary>
     /// <returns>
-    /// Its exit code, or 128 plus the signal that killed it. Null if .NET reaped it first, as it does if the manager was started with
-    /// SIGCHLD ignored.
+    /// Its exit code, and the signal if one killed it. Null if .NET reaped it first, as it does if the manager was started with SIGCHLD
+    /// ignored.
     /// </returns>
-    public static int? RunUntilExit(int processId, CallSupervisor? supervisor)
+    public static (int Code, int? Signal)? RunUntilExit(int processId, CallSupervisor? supervisor)
     {
         var exit = (int)Libc.Call(SystemCall.PidfdOpen, processId);
         var entries = stackalloc Libc.PollEntry[2];
@@ -42,7 +42,7 @@ public static unsafe class SupervisorLoop
         }
 
         var signal = status & 0x7F;
-        return signal == 0 ? (status >> 8) & 0xFF : 128 + signal;
+        return ((status >> 8) & 0xFF, signal == 0 ? null : signal);
     }
 
     /// <summary>Returns when no process uses the filter any more.</summary>

@@ -106,6 +106,8 @@ internal sealed class SignatureCheck
         return role.Name switch
         {
             _ when type == typeof(void) => null,
+            _ when type is { Namespace: "Microsoft.FSharp.Control", Name: "FSharpAsync`1" } =>
+                "returns an F# async, whose code never runs; use task instead",
             nameof(ScheduleAttribute) when method.IsDefined(typeof(IteratorStateMachineAttribute)) =>
                 "is an iterator, so its code never runs",
             nameof(ScheduleAttribute) when !IsTask(type) => null,

@@ -12,7 +12,6 @@ internal sealed record InterpreterProbe(Interpreter? Found, string Problem = "",
 {
     private const int MaxOutputLength = 8192;
     private const int MaxQuotedLength = 200;
-    private const int FirstSignalCode = 129;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
@@ -27,13 +26,13 @@ internal sealed record InterpreterProbe(Interpreter? Found, string Problem = "",
         try
         {
             using var process = Process.Start(start)!;
-            if (!process.WaitForExit(Timeout))
+            if (!process.TryWaitForExitStatus(Timeout, out var status))
             {
                 process.Kill(entireProcessTree: true);
                 return new InterpreterProbe(null, $"it did not exit within {Timeout.TotalSeconds:0} s", IsTransient: true);
             }
 
-            return ReadResult(process);
+            return ReadResult(process, status);
         }
         catch (Win32Exception error)
         {
@@ -42,7 +41,7 @@ internal sealed record InterpreterProbe(Interpreter? Found, string Problem = "",
         }
     }
 
-    private static InterpreterProbe ReadResult(Process exited)
+    private static InterpreterProbe ReadResult(Process exited, ProcessExitStatus status)
     {
         var lines = ReadLines(exited.StandardOutput);
         if (lines.Length >= 2 && File.Exists(lines[0]) && Version.TryParse(lines[1], out var version))
@@ -52,7 +51,9 @@ internal sealed record InterpreterProbe(Interpreter? Found, string Problem = "",
 
         var lastError = ReadLines(exited.StandardError).LastOrDefault(static line => line.Length > 0);
         var quoted = lastError is null ? "" : $": {lastError[..Math.Min(lastError.Length, MaxQuotedLength)]}";
-        return new InterpreterProbe(null, IRunProcess.Describe(exited.ExitCode) + quoted, exited.ExitCode >= FirstSignalCode);
+
+        // A version manager's shell script passes on the death of the interpreter as such a code.
+        return new InterpreterProbe(null, IRunProcess.Describe(status) + quoted, IsTransient: status.ExitCode > 128);
     }
 
     /// <summary>Takes what the pipe holds without waiting for its end, because a child of a shim may keep it open.</summary>

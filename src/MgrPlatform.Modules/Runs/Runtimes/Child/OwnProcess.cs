@@ -89,8 +89,7 @@ internal sealed class OwnProcess : IRunProcess
     {
         using (process)
         {
-            await process.WaitForExitAsync();
-            return IRunProcess.Describe(process.ExitCode);
+            return IRunProcess.Describe(await process.WaitForExitStatusAsync());
         }
     }
 

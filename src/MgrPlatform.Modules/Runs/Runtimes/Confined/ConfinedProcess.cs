@@ -47,8 +47,8 @@ internal sealed class ConfinedProcess
 
         if (id != 0)
         {
-            var exitCode = SupervisorLoop.RunUntilExit(id, supervisor);
-            _exited.SetResult(exitCode is null ? "it exited" : IRunProcess.Describe(exitCode.Value));
+            var status = SupervisorLoop.RunUntilExit(id, supervisor);
+            _exited.SetResult(status is var (code, signal) ? IRunProcess.Describe(code, signal) : "it exited");
         }
     }
 

@@ -68,7 +68,7 @@ internal sealed class DebuggedRun : IRunProcess
         }
         else
         {
-            _exited.TrySetResult(IRunProcess.Describe(message.GetProperty("exit").GetInt32()));
+            _exited.TrySetResult(IRunProcess.Describe(message));
         }
     }
 }

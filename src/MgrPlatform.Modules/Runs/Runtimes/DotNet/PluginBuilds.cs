@@ -55,13 +55,22 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
     {
         var assembly = AssemblyOf(plugin);
         var path = Path.Combine(folder, assembly);
-        return File.Exists(path)
-            ? path
-            : throw new RunnerStartException(
-                $"there is no {assembly} in {(FindUnbuiltProject(plugin) is { } project ? $"the output of {project}" : plugin.Folder)}; "
-                    + $"the assembly must be named like the plugin, or 'entry' must name it in {PluginManifest.FileName}"
-                    + (IsInOtherLanguage(plugin) ? "; for code in Python or JavaScript, correct 'language' there" : ""),
-                isPermanent: true);
+        return File.Exists(path) ? path : throw new RunnerStartException(ExplainMissing(plugin, assembly), isPermanent: true);
+    }
+
+    private static string ExplainMissing(Plugin plugin, string assembly)
+    {
+        var project = FindUnbuiltProject(plugin);
+        var projects = Directory.EnumerateFiles(plugin.Folder, "*.*proj");
+        if (project is null && projects.FirstOrDefault(static path => Path.GetExtension(path) is ".fsproj" or ".vbproj") is { } other)
+        {
+            return $"mgrp builds only C# projects; run 'dotnet publish' for {other}, "
+                + $"and use its output, with {PluginManifest.FileName}, as the plugin directory";
+        }
+
+        return $"there is no {assembly} in {(project is null ? plugin.Folder : $"the output of {project}")}; "
+            + $"the assembly must be named like the plugin, or 'entry' must name it in {PluginManifest.FileName}"
+            + (IsInOtherLanguage(plugin) ? "; for code in Python or JavaScript, correct 'language' there" : "");
     }
 
     private static bool IsInOtherLanguage(Plugin plugin) =>

@@ -31,7 +31,7 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
 
         AnonymousPipeServerStream output = new(PipeDirection.In), errors = new(PipeDirection.In);
         TaskCompletionSource<int> forked = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        TaskCompletionSource<int> exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<string> exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
         var order = new JsonObject
         {
             ["environment"] = launch.EnvironmentAsJson(),
@@ -41,9 +41,9 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
         };
         parent.Order(Launcher.NextId(), order, news =>
         {
-            if (news.TryGetProperty("exit", out var code))
+            if (news.TryGetProperty("exit", out _))
             {
-                exited.TrySetResult(code.GetInt32());
+                exited.TrySetResult(IRunProcess.Describe(news));
             }
             else
             {
@@ -77,7 +77,7 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
 
     private static string PathOf(AnonymousPipeServerStream pipe) => $"/proc/{Environment.ProcessId}/fd/{pipe.GetClientHandleAsString()}";
 
-    private static async Task<string> ExitAsync(int id, Task<int> exitStatus, Launcher parent)
+    private static async Task<string> ExitAsync(int id, Task<string> exitStatus, Launcher parent)
     {
         await Task.WhenAny(exitStatus, parent.Ended);
         while (!exitStatus.IsCompleted && ChildFamily.IsInSession(id, id))
@@ -85,7 +85,7 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
             await Task.Delay(TimeSpan.FromMilliseconds(250)); // Poll, because no parent reports an orphan's exit.
         }
 
-        return exitStatus.IsCompleted ? IRunProcess.Describe(await exitStatus) : "it exited";
+        return exitStatus.IsCompleted ? await exitStatus : "it exited";
     }
 
     /// <summary>Null unless the plugin is a package among Ceph's modules. A sandboxed one must import its libraries itself.</summary>

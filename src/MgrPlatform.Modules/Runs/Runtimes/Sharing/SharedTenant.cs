@@ -74,7 +74,7 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
         }
         else if (!news.TryGetProperty("pid", out _))
         {
-            _exited.TrySetResult(news.TryGetProperty("exit", out var code) ? IRunProcess.Describe(code.GetInt32()) : "it was refused");
+            _exited.TrySetResult(news.TryGetProperty("exit", out _) ? IRunProcess.Describe(news) : "it was refused");
         }
     }
 
