@@ -103,9 +103,10 @@ def main() -> None:
     importlib.import_module("mgrp_runtime.runner")
     importlib.import_module("mgrp_runtime.shared_memory")
     needed = set(sys.modules)
-    libraries = CephLibraries(_CEPH_MODULES, mgrp_runner.SDK) if _CEPH_MODULES else None
-    if libraries is None:
+    if not _CEPH_MODULES:
         importlib.import_module("mgr_module")
+    sys.dont_write_bytecode = True  # Until here, Python has saved the SDK's bytecode if it may write there.
+    libraries = CephLibraries(_CEPH_MODULES, mgrp_runner.SDK) if _CEPH_MODULES else None
     importlib.import_module("inspect")
     ahead = set(sys.modules) - needed
     gc.freeze()  # A collection would write to every object, and each child would get a copy of it.

@@ -59,5 +59,13 @@ def main(sandbox: Sandbox | None = None) -> None:
         os._exit(130)
 
 
+def _cache_sdk() -> None:
+    """A fork server has loaded the SDK already. Without one, the interpreter may find no bytecode for its version."""
+    if sys.version_info >= (3, 9):
+        from mgrp_runtime import bytecode
+        bytecode.SourceFiles(os.environ.get(bytecode.CACHE_VARIABLE)).install([SDK, os.path.join(SDK, "mgrp_runtime")])
+
+
 if __name__ == "__main__":
+    _cache_sdk()
     main()

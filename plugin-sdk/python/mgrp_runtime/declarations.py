@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import enum
 
+from . import scope
 from .handlers import Handlers
 from .own_names import is_hook
 
@@ -22,7 +23,7 @@ class Declarations:
     def __init__(self, cls: "Any", name: str):
         self._cls = cls
         self.warnings: "List[str]" = []
-        self.notes: "List[str]" = []
+        self.notes: "List[str]" = list(scope.current().load_notes)
         for register in ("_register_options", "_register_commands"):
             method = getattr(cls, register, None)
             if method is not None:

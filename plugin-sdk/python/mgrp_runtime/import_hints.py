@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import glob
 import os
+import re
 import sys
 
+from . import bindings
 from .import_paths import ceph_directory
 
 _PYTHON_2 = frozenset("""
@@ -22,6 +25,7 @@ _CEPH_MODULES = frozenset("""
     snap_schedule stats status telegraf telemetry test_orchestrator volumes zabbix""".split())
 
 _SYSTEM_PYTHON = "/usr/bin/python3"
+_SYSTEM_LIBRARIES = ("/usr/lib/python3/dist-packages", "/usr/lib64/python3.*/site-packages")
 
 # The libraries that Ceph's own modules use.
 _SYSTEM_PACKAGES = {
@@ -39,6 +43,8 @@ _SYSTEM_PACKAGES = {
 
 def explain_missing(package: str, folder: str) -> str:
     """The error message for a top-level name that the plugin in `folder` could not import."""
+    if package in bindings.NAMES:
+        return explain_bindings([package])
     if package in _PYTHON_2:
         return "'%s' is a module of Python 2's standard library; convert the code to Python 3" % package
     if package in _REMOVED:
@@ -59,8 +65,30 @@ def explain_missing(package: str, folder: str) -> str:
             "because a public package of the same name may be unrelated")
 
 
+def explain_bindings(names: list[str]) -> str:
+    """The error message for missing bindings of Ceph. Their packages are only for the system's Python."""
+    listed = ", ".join("'%s'" % name for name in names)
+    subject = ("the Python package %s is" if len(names) == 1 else "the Python packages %s are") % listed
+    absent = ["python3-" + name for name in names if not any(glob.glob("%s/%s.*so" % (path, name)) for path in _SYSTEM_LIBRARIES)]
+    if _is_system_python():
+        absent = ["python3-" + name for name in names]
+    return "%s not installed for %s; %s" % (subject, sys.executable, _remedy_for(absent))
+
+
 def _system_remedy(package: str) -> str:
-    remedy = "install the system package " + _SYSTEM_PACKAGES[package]
-    if sys.prefix == sys.base_prefix and os.path.realpath(sys.executable) == os.path.realpath(_SYSTEM_PYTHON):
-        return remedy
-    return "%s and use %s (--python), because that package is not for %s" % (remedy, _SYSTEM_PYTHON, sys.executable)
+    return _remedy_for([_SYSTEM_PACKAGES[package]])
+
+
+def _remedy_for(absent: list[str]) -> str:
+    """`absent` has the system packages that are not installed yet."""
+    steps = ["install the system package%s %s" % ("s" if len(absent) > 1 else "", ", ".join(absent))] if absent else []
+    if _is_system_python():
+        return steps[0]
+    if re.search(r"python3\.[0-8]m?$", os.path.realpath(_SYSTEM_PYTHON)):
+        return "the system's packages are for %s, which is too old, so use a build for %s" % (_SYSTEM_PYTHON, sys.executable)
+    steps.append("start mgrp with '--python %s', or change \"interpreter\" if plugin.json has one" % _SYSTEM_PYTHON)
+    return "%s, because the system's packages are not for %s" % (" and ".join(steps), sys.executable)
+
+
+def _is_system_python() -> bool:
+    return sys.prefix == sys.base_prefix and os.path.realpath(sys.executable) == os.path.realpath(_SYSTEM_PYTHON)

@@ -8,6 +8,7 @@ import logging
 import os
 import sys
 
+from . import bindings, bytecode, children, scope
 from .databases import MARK
 from .errors import HostError, ProtocolFailure, describe, extension_hint
 from .import_paths import CephFiles, ceph_directory, find_ceph_imports, forget_imports, keep_forking, read_pth_files
@@ -15,42 +16,18 @@ from .own_files import OwnFiles
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from types import ModuleType, TracebackType
-    from typing import Any, Dict, List, Optional, Tuple
+    from types import CodeType, ModuleType, TracebackType
+    from typing import Any, Dict, List, Mapping, Optional, Tuple
 
 
 _DATABASE = MARK.encode()
 
 
-class _SourceLoader(importlib.machinery.SourceFileLoader):
-    """Compiles the plugin's own files every time: a cached .pyc is trusted by the second, an edit may be quicker.
+class _EmptyInit(importlib.machinery.SourceFileLoader):
+    """Makes a folder a regular package without running an `__init__.py`. `pkgutil` finds no data in a namespace package."""
 
-    Ceph's modules use the bytecode that was installed with them, as in ceph-mgr.
-    """
-
-    opens_databases = False
-    """Whether one of the files opens a database in the cluster."""
-
-    def get_data(self, path: str) -> bytes:
-        data = super().get_data(path)
-        if _DATABASE in data:
-            _SourceLoader.opens_databases = True
-        return data
-
-    def path_stats(self, path: str) -> "Any":
-        ceph = os.environ.get("MGRP_CEPH_MODULES")
-        if ceph and path.startswith(ceph + os.sep):
-            return super().path_stats(path)
-        raise OSError("plugin files are not cached")
-
-    def set_data(self, path: str, data: bytes, *, _mode: int = 0o666) -> None:
-        pass
-
-
-_LOADERS: "List[Tuple[Any, List[str]]]" = [
-    (importlib.machinery.ExtensionFileLoader, importlib.machinery.EXTENSION_SUFFIXES),
-    (_SourceLoader, importlib.machinery.SOURCE_SUFFIXES),
-]
+    def get_code(self, fullname: str) -> "CodeType":
+        return compile("", self.path, "exec")
 
 
 class Plugin:
@@ -60,9 +37,18 @@ class Plugin:
     module's name, so that both `import table` and `from .table import …` find the file beside module.py.
     """
 
-    def __init__(self, name: str, path: str, entry: "Optional[str]" = None):
+    def __init__(self, name: str, path: str, entry: "Optional[str]" = None, environment: "Mapping[str, str]" = os.environ):
         self.name = name
         self.path = os.path.abspath(path)
+        self._package = name
+        self._for_ceph_mgr = False
+        self._for_children: "Optional[Dict[str, Any]]" = None
+        self._bindings = environment.get(bindings.VARIABLE)
+        self._opens_databases = False
+        # Ceph's modules use the bytecode that was installed with them, as in ceph-mgr.
+        self._is_of_ceph = os.path.dirname(self.path) == environment.get("MGRP_CEPH_MODULES")
+        cache = environment.get(bytecode.CACHE_VARIABLE)
+        self.sources = bytecode.SourceFiles(cache, None if self._is_of_ceph else self.path, self._on_read)
         self._ceph_imports: "List[str]" = []  # Those that have selected Ceph's mgr_module.
         self._copied_from: "Optional[str]" = None  # Ceph's directory, if that has the original of this module.
         self._ceph_files: "Optional[CephFiles]" = None
@@ -80,8 +66,13 @@ class Plugin:
     def put_on_path(self, sdk: str, for_ceph_mgr: bool) -> None:
         """A package's parent folder comes first, as in ceph-mgr. The SDK and the plugin's own folder come after the libraries."""
         front = [os.path.dirname(self.path)] if self.is_package else []
-        back = [sdk, os.path.join(sdk, "standins"), self.path]
+        back = [sdk, self.path]
         self._sdk = sdk
+        self._for_ceph_mgr = for_ceph_mgr
+        if not self._is_of_ceph:
+            self._for_children = {"location": [self.name, self.path, self._main], "for_ceph_mgr": for_ceph_mgr}
+        installed = [path for path in sys.path if path.endswith("-packages")]
+        self.sources.install([self.path, sdk, _HERE, *installed])
         self.own_files = OwnFiles(self.path, self.name)
         self.own_files.install(front)
 
@@ -109,20 +100,53 @@ class Plugin:
             if self._ceph_imports and not self._copied_from:  # they need Ceph's own mgr_module
                 back.insert(0, ceph)
             if self._ceph_imports or self._copied_from:
-                arrange()
                 sys.modules.pop("mgr_module", None)
+        if self._bindings != bindings.REQUIRED or self._ceph_imports or self._has_own_base():  # Ceph's mgr_module imports them.
+            back.insert(-1, bindings.STAND_INS)
+        arrange()
         keep_forking()
-        sys.path_hooks.insert(0, self._finder)
-        for folder in [*front, self.path]:
+        for folder in front:
             sys.path_importer_cache.pop(folder, None)
 
-    def _finder(self, path: str) -> "Any":
-        if path != self.path and not path.startswith(self.path + os.sep):
-            raise ImportError("not of this plugin")
-        return importlib.machinery.FileFinder(path, *_LOADERS)
+    @staticmethod
+    def join_parent(sdk: str) -> None:
+        """In a child of the module's process, set up the same imports. The module's code runs only if the child imports it."""
+        shared = children.read_shared()
+        plugin = Plugin(*shared["location"])
+        plugin.put_on_path(sdk, shared["for_ceph_mgr"])
+        plugin._package = plugin.own_files.package = shared["package"]
+        finders: "List[Any]" = sys.meta_path
+        finders.insert(0, plugin)
+
+    def find_spec(self, name: str, path: object = None, target: object = None) -> "Optional[importlib.machinery.ModuleSpec]":
+        """The plugin's package. Python could not find it, because its name need not be that of its folder."""
+        if name != self._package:
+            return None
+        init = os.path.join(self.path, "__init__.py")
+        loader = self.sources.create_loader(name, init) if self.is_package else _EmptyInit(name, init)
+        return importlib.util.spec_from_file_location(name, init, loader=loader, submodule_search_locations=[self.path])
+
+    def _on_read(self, file: str, data: bytes) -> None:
+        self._opens_databases = self._opens_databases or (file.startswith(self.path + os.sep) and _DATABASE in data)
 
     def load(self) -> "Tuple[ModuleType, Optional[ModuleType]]":
         """Import the plugin: its package, and the submodule that has its code."""
+        missing = ["rados"] if self._bindings and not bindings.has_rados() else []
+        self._report_bindings(missing)
+        loaded = self._load_with_fitting_base()
+        if not self._for_ceph_mgr:
+            self._report_bindings(list(dict.fromkeys(missing + bindings.find_stand_ins(self.path))))
+        return loaded
+
+    def _report_bindings(self, missing: "List[str]") -> None:
+        if not missing:
+            return
+        from .import_hints import explain_bindings
+        if self._bindings == bindings.REQUIRED:
+            raise ProtocolFailure(explain_bindings(missing), errno=-2)
+        scope.current().load_notes = ("the code that uses Ceph's bindings cannot run here, because " + explain_bindings(missing),)
+
+    def _load_with_fitting_base(self) -> "Tuple[ModuleType, Optional[ModuleType]]":
         if self._copied_from and (loaded := self._load_copy(self._copied_from)):
             return loaded
         try:
@@ -145,16 +169,15 @@ class Plugin:
         if self.is_package:
             return self._import_package()
         assert self._main is not None
-        name = self.name
-        if name in sys.modules or importlib.util.find_spec(name) is not None:
-            name = "plugin_" + name  # the standard library or an installed package has that name
-        self.own_files.package = name
-        spec = importlib.machinery.ModuleSpec(name, None, is_package=True)
-        spec.submodule_search_locations = [self.path]
-        package = importlib.util.module_from_spec(spec)
-        sys.modules[name] = package
+        if self.name in sys.modules or importlib.util.find_spec(self.name) is not None:
+            self._package = "plugin_" + self.name  # the standard library or an installed package has that name
+        else:
+            self._package = self.name
+        self.own_files.package = self._package
+        package = self._import_package()[0]
         stem = os.path.splitext(os.path.basename(self._main))[0]
-        main = self._import("%s.%s" % (name, stem), os.path.join(self.path, self._main), package=False)
+        name, file = "%s.%s" % (self._package, stem), os.path.join(self.path, self._main)
+        main = self._import(importlib.util.spec_from_file_location(name, file, loader=self.sources.create_loader(name, file)))
         setattr(package, stem, main)
         return main, main
 
@@ -162,8 +185,10 @@ class Plugin:
         return self.is_package and os.path.exists(os.path.join(os.path.dirname(self.path), "mgr_module.py"))
 
     def _import_package(self) -> "Tuple[ModuleType, Optional[ModuleType]]":
-        package = self._import(self.name, os.path.join(self.path, "__init__.py"), package=True)
-        return package, sys.modules.get(self.name + ".module")
+        if self._for_children is not None:
+            children.share_imports(package=self._package, **self._for_children)
+        package = self._import(self.find_spec(self._package))
+        return package, sys.modules.get(self._package + ".module")
 
     def _load_copy(self, ceph: str) -> "Optional[Tuple[ModuleType, Optional[ModuleType]]]":
         """Import a copy of one of Ceph's modules as the original is imported. Returns None if it is from another release."""
@@ -191,20 +216,16 @@ class Plugin:
         return loaded
 
     @staticmethod
-    def _import(name: str, file: str, package: bool) -> "ModuleType":
-        spec = importlib.util.spec_from_file_location(
-            name, file, loader=_SourceLoader(name, file),
-            submodule_search_locations=[os.path.dirname(file)] if package else None)
+    def _import(spec: "Optional[importlib.machinery.ModuleSpec]") -> "ModuleType":
         assert spec is not None and spec.loader is not None
         module = importlib.util.module_from_spec(spec)
-        sys.modules[name] = module
+        sys.modules[spec.name] = module
         spec.loader.exec_module(module)
         return module
 
-    @staticmethod
-    def opens_databases() -> bool:
+    def opens_databases(self) -> bool:
         """Whether its own code, as far as it is loaded, opens a database in the cluster."""
-        return _SourceLoader.opens_databases
+        return self._opens_databases
 
     # -- the class
 
@@ -307,6 +328,8 @@ def _format_traceback(e: BaseException) -> str:
                                  or trace.tb_frame.f_code.co_filename.startswith("<frozen importlib")):
         trace = trace.tb_next
     summary = traceback.TracebackException(type(e), e, trace)
+    if isinstance(e, SyntaxError):  # Python omits its import machinery only if no other loader is in between.
+        summary.stack[:] = [frame for frame in summary.stack if not frame.filename.startswith(("<frozen importlib", bytecode.__file__))]
     while isinstance(e, HostError) and len(summary.stack) > 1 and _is_sdk(summary.stack[-1].filename):
         summary.stack.pop()  # the module's call was refused, and the way to the host adds nothing
     return "".join(summary.format())

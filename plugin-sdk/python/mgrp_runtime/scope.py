@@ -15,6 +15,7 @@ class Scope:
     log: Any = None
     loop: Any = None  # Set by `event_loop` for the first coroutine.
     lost_commands: Any = None  # Set only while the runner loads the module.
+    load_notes: tuple[str, ...] = ()  # What the loader has noticed, for the declarations.
 
     def private_plugin(self, name: str, path: str, entry: Optional[str]) -> Any:
         """The loader that keeps this module apart from others in the process; None if it has the process to itself."""

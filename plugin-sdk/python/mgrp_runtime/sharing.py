@@ -15,7 +15,7 @@ import threading
 from contextlib import suppress
 from typing import Any, Callable, NoReturn, Optional
 
-from . import commands, scope, shared_fork
+from . import bindings, commands, scope, shared_fork
 from .breakpoints import refuse_breakpoint
 from .import_paths import pth_directories
 from .loader import Plugin
@@ -42,9 +42,10 @@ class _PrivatePlugin(Plugin):
         self.folders = [folder for folder in (self.path, os.path.join(self.path, "site-packages")) if os.path.isdir(folder)]
         self.folders += [path for libraries in self.folders[1:] for path in pth_directories(libraries)]
         self.names = {file.partition(".")[0] for folder in self.folders for file in os.listdir(folder)
-                      if file.endswith((".py", ".so")) or os.path.isdir(os.path.join(folder, file))}
+                      if file.endswith((".py", ".pyc", ".so")) or os.path.isdir(os.path.join(folder, file))}
         self.own_files = OwnFiles(self.path, self.name)
-        sys.path_hooks.insert(0, self._finder)
+        self._for_ceph_mgr = for_ceph_mgr
+        self.sources.install([self.path])  # No other directory, because the modules share those imports, but not a cache.
         importlib.invalidate_caches()
 
     def private_name(self, name: str) -> Optional[str]:
@@ -55,8 +56,7 @@ class _PrivatePlugin(Plugin):
         return self.name + dot + rest if top == os.path.basename(self.path) else None
 
     def forget(self) -> None:
-        with suppress(ValueError):
-            sys.path_hooks.remove(self._finder)
+        self.sources.uninstall()
         for name in list(sys.modules):
             if name.partition(".")[0] == self.name:
                 del sys.modules[name]
@@ -71,14 +71,15 @@ class Tenant(scope.Scope):
         self.commands: dict[type, dict[str, Any]] = {}
         self.threads: set[int] = set()
         self.code: Optional[_PrivatePlugin] = None
+        self._environment: dict[str, str] = json.loads(environment)
         self._exited = exited
         self._socket = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
         self._runner = Runner(self._socket, _SDK, self.exit)
         _tenants[name] = self
-        threading.Thread(target=self.enter, args=(lambda: self._serve(json.loads(environment)),), daemon=True).start()
+        threading.Thread(target=self.enter, args=(lambda: self._serve(self._environment),), daemon=True).start()
 
     def private_plugin(self, name: str, path: str, entry: Optional[str]) -> Plugin:
-        self.code = _PrivatePlugin(self.name, path, entry)
+        self.code = _PrivatePlugin(self.name, path, entry, self._environment)
         return self.code
 
     def documents(self) -> dict[Any, Any]:
@@ -198,6 +199,6 @@ def install() -> None:
             *((registry, "COMMANDS", _Commands(registry)) for registry in (commands.CLICommandBase, commands.CLICommand))]:
         setattr(owner, name, value)
     logging.getLogger().addHandler(_Log())
-    sys.path.append(os.path.join(_SDK, "standins"))
+    sys.path.append(bindings.STAND_INS)
     shared_fork.install()
     sys.setswitchinterval(0.001)

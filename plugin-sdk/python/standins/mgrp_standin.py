@@ -1,7 +1,5 @@
 """Names of a package that is not installed: they can be imported and named, and say what is missing when used."""
 
-import sys
-
 from mgrp_runtime.errors import NoClusterAccess
 
 
@@ -10,8 +8,8 @@ def stand_in(package):
     made = {}
 
     def complain(*args, **kwargs):
-        raise NoClusterAccess("this needs the Python package '%s', which is not installed for %s (package python3-%s)"
-                              % (package, sys.executable, package))
+        from mgrp_runtime.import_hints import explain_bindings
+        raise NoClusterAccess(explain_bindings([package]))
 
     def lookup(name):
         if name.startswith("__"):

@@ -3,6 +3,7 @@
 import os
 import sys
 import threading
+from unittest import mock
 
 from fake_host import SDK
 from mgr_module import CLICommand, HandleCommandResult
@@ -23,6 +24,9 @@ class LoadedModule:
     def __init__(self, test, cluster, folder, **changes):
         for name in ("path", "path_hooks", "meta_path"):
             test.addCleanup(setattr, sys, name, list(getattr(sys, name)))
+        environment = mock.patch.dict(os.environ)
+        environment.start()
+        test.addCleanup(environment.stop)
         CLICommand.COMMANDS.clear()
         self._channel = _Channel(cluster)
         self._host = host = host_module.Host(self._channel, {**cluster.identity(os.path.basename(folder), folder), **changes})

@@ -1,34 +1,106 @@
-"""Only Ceph's modules are loaded from bytecode."""
+"""Unchanged code is not compiled again, and an edited file never runs as it was."""
 
 import os
 import py_compile
 import sys
-import tempfile
 import unittest
 from pathlib import Path
-from unittest import mock
 
-sys.path.append(str(Path(__file__).resolve().parent.parent))
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
-from mgrp_runtime.loader import Plugin  # noqa: E402
+from fake_host import CallFailed, Plugins, RunnerProcess  # noqa: E402
+
+MODULE = """
+import os, sys
+from mgr_module import CLIReadCommand, MgrModule
+compiled = []
+sys.addaudithook(lambda event, args: event == "compile" and compiled.append(os.path.basename(str(args[1]))))
+import words
+
+class Module(MgrModule):
+    @CLIReadCommand("show")
+    def show(self):
+        return 0, words.TEXT + (" compiled" if "words.py" in compiled else ""), ""
+"""
+PLACES = ("sample", "sample/site-packages")
 
 
-class BytecodeTests(unittest.TestCase):
-    def load(self, is_of_ceph: bool, edited_at: int) -> str:
-        with tempfile.TemporaryDirectory() as directory:
-            source = Path(directory, "compiled", "__init__.py")
-            source.parent.mkdir()
-            source.write_text("VALUE = 'old'")
-            os.utime(source, (1, 1))
-            py_compile.compile(str(source), invalidation_mode=py_compile.PycInvalidationMode.TIMESTAMP)
-            source.write_text("VALUE = 'new'")
-            os.utime(source, (edited_at, edited_at))
-            with mock.patch.dict(os.environ, MGRP_CEPH_MODULES=directory if is_of_ceph else "/elsewhere"), mock.patch.dict(sys.modules):
-                return Plugin("compiled", str(source.parent)).load()[0].VALUE
+class Bytecode(unittest.TestCase):
+    def create(self, place):
+        self.plugins = Plugins(self)
+        self.folder = self.plugins.write("sample", MODULE)
+        self.cache = Path(self.plugins.write("cache", {}))
+        self.source = Path(self.plugins.write(place, {"words.py": ""}), "words.py")
+        self.edit("old")
 
-    def test_a_module_of_ceph_uses_its_bytecode_until_its_source_is_newer(self) -> None:
-        self.assertEqual(self.load(is_of_ceph=True, edited_at=1), "old")
-        self.assertEqual(self.load(is_of_ceph=True, edited_at=2), "new")
+    def edit(self, text):
+        """The size and the time stay the same."""
+        self.source.write_text("TEXT = %r" % text)
+        os.utime(self.source, (1, 1))
 
-    def test_another_module_is_always_compiled(self) -> None:
-        self.assertEqual(self.load(is_of_ceph=False, edited_at=1), "new")
+    def compile(self, mode=py_compile.PycInvalidationMode.TIMESTAMP):
+        compiled = py_compile.compile(str(self.source), invalidation_mode=mode)
+        while os.stat(compiled).st_ctime_ns <= self.source.stat().st_ctime_ns:  # The kernel's clock has ticks of milliseconds.
+            os.utime(compiled)
+
+    def show(self, **environment):
+        with RunnerProcess(self.folder, environment={"MGRP_CACHE_DIR": str(self.cache), **environment}) as runner:
+            runner.initialize()
+            return runner.command("show")["stdout"]
+
+    def test_a_file_is_compiled_once_for_each_content(self):
+        for place in PLACES:
+            with self.subTest(place):
+                self.create(place)
+                self.assertEqual(["old compiled", "old"], [self.show(), self.show()])
+                self.edit("new")
+                self.assertEqual("new compiled", self.show())
+                self.assertEqual([], list(Path(self.folder).rglob("__pycache__")))
+
+    def test_a_library_of_the_interpreter_without_bytecode_is_compiled_once(self):
+        self.create("environment/site-packages")
+        path = str(self.source.parent)
+        self.assertEqual(["old compiled", "old"], [self.show(PYTHONPATH=path), self.show(PYTHONPATH=path)])
+
+    def test_bytecode_next_to_an_edited_file_is_ignored(self):
+        for place in PLACES:
+            for mode in (py_compile.PycInvalidationMode.TIMESTAMP, py_compile.PycInvalidationMode.UNCHECKED_HASH):
+                with self.subTest(place, mode=mode):
+                    self.create(place)
+                    self.compile(mode)
+                    self.edit("new")
+                    self.assertEqual("new compiled", self.show())
+
+    def test_a_library_uses_the_bytecode_that_pip_has_left(self):
+        self.create("sample/site-packages")
+        self.compile()
+        self.assertEqual("old", self.show(MGRP_CACHE_DIR=""))
+
+    def test_a_module_of_ceph_uses_its_bytecode_until_its_source_is_newer(self):
+        self.create("sample")
+        self.compile()
+        self.assertEqual("old", self.show(MGRP_CEPH_MODULES=self.plugins.root))
+        self.source.write_text("TEXT = 'new'")
+        self.assertEqual("new compiled", self.show(MGRP_CEPH_MODULES=self.plugins.root))
+
+    def test_a_damaged_entry_is_replaced(self):
+        self.create("sample")
+        self.show()
+        for damage in (lambda data: data[:-9], lambda data: data.replace(b"old", b"odd"), lambda data: b""):
+            for entry in self.cache.iterdir():
+                if b"words.py" in entry.read_bytes():
+                    entry.write_bytes(damage(entry.read_bytes()))
+            self.assertEqual("old compiled", self.show())
+        self.assertEqual("old", self.show())
+
+    def test_a_cache_that_cannot_be_written_only_costs_time(self):
+        self.create("sample")
+        self.assertEqual("old compiled", self.show(MGRP_CACHE_DIR=str(self.cache / "gone")))
+
+    def test_the_trace_of_a_syntax_error_has_no_frame_of_the_loader(self):
+        self.create("sample")
+        self.source.write_text("TEXT = (")
+        with self.assertRaises(CallFailed) as failed:
+            self.show()
+        files = [line.split('"')[1] for line in failed.exception.data["traceback"].splitlines() if line.startswith("  File")]
+        self.assertEqual(["module.py", "words.py"], [os.path.basename(file) for file in files])

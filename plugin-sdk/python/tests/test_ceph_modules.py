@@ -217,7 +217,7 @@ class Module(MgrModule):
                              ["probe name=names,n=N,type=CephString name=count,req=false,type=CephInt"])
             answer = runner.command("probe", names=["a"])
             self.assertTrue(answer["stdout"].endswith("standins/rados.py"), answer)
-            self.assertIn("needs the Python package 'rados', which is not installed", answer["stderr"])
+            self.assertIn("the Python package 'rados' is not installed", answer["stderr"])
 
 
 KRAKEN_MGR_MODULE = '''

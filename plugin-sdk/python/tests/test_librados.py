@@ -127,7 +127,7 @@ print_slack()
     def test_without_a_cluster_or_the_package_it_says_so(self):
         self.assertIn("NoClusterAccess: librados is not available", self.start().command("open")["stderr"])
         runner = self.start(LOGIN, {"rados.py": "from mgrp_standin import stand_in\n__getattr__ = stand_in('rados')\n"})
-        self.assertIn("needs the Python package 'rados', which is not installed", runner.command("open")["stderr"])
+        self.assertIn("the Python package 'rados' is not installed", runner.command("open")["stderr"])
 
     def test_clients_are_registered_as_in_every_release(self):
         self.start().command("register")
