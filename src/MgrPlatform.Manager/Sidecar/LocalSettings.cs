@@ -25,6 +25,7 @@ internal sealed partial class LocalSettings : ICommandSender, IAsyncDisposable
 
     private readonly LocalStore _store;
     private readonly StoreQueue _queue;
+    private readonly LocalClusterLog _log;
     private readonly ManagerBackend _backend;
     private readonly ILogger _logger;
     private ImmutableArray<ModuleReport> _modules = [];
@@ -33,6 +34,7 @@ internal sealed partial class LocalSettings : ICommandSender, IAsyncDisposable
     {
         (_store, _backend, _logger) = (store, backend, logger);
         _queue = new StoreQueue(store, Publish);
+        _log = new LocalClusterLog(backend);
     }
 
     /// <summary>Counts the starts. It takes the place of the manager map's epoch in the records of schedules.</summary>
@@ -76,7 +78,11 @@ internal sealed partial class LocalSettings : ICommandSender, IAsyncDisposable
         _ => false,
     };
 
-    public void Log(ClusterLogEntry entry) => Logged(_logger, entry.Channel, entry.Level, entry.Message);
+    public void Log(ClusterLogEntry entry)
+    {
+        Logged(_logger, entry.Channel, entry.Level, entry.Message);
+        _log.Write(entry);
+    }
 
     public async Task<CommandResult> SendAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
@@ -91,7 +97,11 @@ internal sealed partial class LocalSettings : ICommandSender, IAsyncDisposable
         }
     }
 
-    public ValueTask DisposeAsync() => _queue.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _log.DisposeAsync();
+        await _queue.DisposeAsync();
+    }
 
     [LoggerMessage(EventId = 3500, Level = LogLevel.Information, Message = "{Channel} [{Priority}] {Text}")]
     private static partial void Logged(ILogger logger, string channel, string priority, string text);

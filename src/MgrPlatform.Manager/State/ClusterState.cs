@@ -165,7 +165,7 @@ public sealed class ClusterState
             case MonitorEvent.ClusterLogged logged:
                 foreach (var entry in logged.Entries)
                 {
-                    events.Add(new BackendEvent.Notified(NotifyTypes.ClusterLog, Describe(entry), 0));
+                    events.Add(LogEntries.ToNotification(entry));
                 }
 
                 break;
@@ -243,31 +243,6 @@ public sealed class ClusterState
 
         json.WriteEndObject();
     });
-
-    private static JsonObject Describe(LogEntry entry) => new()
-    {
-        ["name"] = entry.Name.ToString(),
-        ["rank"] = entry.Rank.ToString(),
-        ["addrs"] = new JsonObject
-        {
-            ["addrvec"] = new JsonArray([.. entry.Addresses.Addresses.Select(static address => (JsonNode)new JsonObject
-            {
-                ["type"] = EntityAddress.ToTypeName(address.Type), ["addr"] = address.ToAddress(), ["nonce"] = address.Nonce,
-            })]),
-        },
-        ["stamp"] = entry.Stamp.ToString(),
-        ["seq"] = entry.Sequence,
-        ["channel"] = entry.Channel,
-        ["priority"] = entry.Level switch
-        {
-            LogLevel.Debug => "[DBG]",
-            LogLevel.Security => "[SEC]",
-            LogLevel.Warning => "[WRN]",
-            LogLevel.Error => "[ERR]",
-            _ => "[INF]",
-        },
-        ["message"] = entry.Message,
-    };
 
     private void Apply(OsdMap map, ICollection<BackendEvent> events)
     {

@@ -8,7 +8,6 @@ using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Data.Backend;
-using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Manager.Term;
 
@@ -69,15 +68,7 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
 
     public void Log(ClusterLogEntry entry)
     {
-        var level = entry.Level switch
-        {
-            "debug" => LogLevel.Debug,
-            "sec" => LogLevel.Security,
-            "warning" or "warn" => LogLevel.Warning,
-            "error" => LogLevel.Error,
-            _ => LogLevel.Information,
-        };
-        var sent = monitors.LogAsync(level, entry.Channel, entry.Message, entry.Module);
+        var sent = monitors.LogAsync(LogEntries.LevelOf(entry), entry.Channel, entry.Message, entry.Module);
         if (!sent.IsCompleted)
         {
             sent.AsTask(); // The client's queue is full. The entry is queued when there is room, or dropped when the client closes.

@@ -71,6 +71,28 @@ public sealed class LocalSettingsTests
     }
 
     [Fact]
+    public async Task The_log_entries_of_a_sidecars_modules_reach_its_modules_in_order()
+    {
+        var backend = new ManagerBackend(
+            new ClusterIdentity("y", Guid.Empty, "", "pacific"), new ClusterState(new RunningOptions()),
+            new DaemonStateIndex(new ServiceRegistry()), new ScriptedSender(), TimeProvider.System);
+        List<string> entries = [];
+        backend.Subscribe(happened =>
+        {
+            var (type, entry, _) = Assert.IsType<BackendEvent.Notified>(happened);
+            entries.Add($"{type} {entry["name"]} {entry["seq"]} {entry["channel"]} {entry["priority"]} {entry["message"]}");
+        });
+
+        await using (var settings = new LocalSettings(LocalStore.InMemory(), backend, NullLogger.Instance))
+        {
+            settings.Log(new ClusterLogEntry("cluster", "warning", "backup failed", "backup"));
+            settings.Log(new ClusterLogEntry("audit", "info", "retried", "backup"));
+        }
+
+        Assert.Equal(["clog mgr.y 1 cluster [WRN] backup failed", "clog mgr.y 2 audit [INF] retried"], entries);
+    }
+
+    [Fact]
     public async Task Changes_reach_the_backend_in_order_and_a_dump_has_only_the_length_of_a_binary_value()
     {
         var backend = new ManagerBackend(
