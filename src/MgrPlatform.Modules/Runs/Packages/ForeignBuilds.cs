@@ -3,22 +3,27 @@ using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Modules.Runs.Packages;
 
-/// <summary>Recognizes the directories in which NuGet and npm libraries ship builds for platforms that mgrp does not run on.</summary>
+/// <summary>Recognizes the builds that NuGet and npm libraries ship for platforms that mgrp does not run on.</summary>
 public static partial class ForeignBuilds
 {
-    /// <param name="path">A directory of a library or of the output of <c>dotnet publish</c>, by its path in the package.</param>
-    public static bool Contains(string path)
+    /// <param name="path">An entry of a library or of the output of <c>dotnet publish</c>, by its path in the package.</param>
+    public static bool Contains(string path, bool isDirectory)
     {
-        var parts = path.Split('/');
-        if (parts is not (["runtimes", _] or ["node_modules", _, .., "prebuilds", _]))
+        var isAddon = !isDirectory && Path.GetExtension(path) == ".node";
+        string[] words = path.Split('/') switch
         {
-            return false;
-        }
+            ["runtimes", var name] when isDirectory => name.Split('-', '.'),
+            ["node_modules", _, .., "prebuilds", var name] when isDirectory || isAddon => name.Split('-', '.'),
+
+            // Inside a platform's directory, the addon has a name of its own choice, and tags such as that of the C library.
+            ["node_modules", _, .., "prebuilds", _, var name] when isAddon => name.Split('.')[1..],
+            _ => [],
+        };
 
         // Keep the builds for this machine's platform, because mgrp may have been built from source for it. Unrecognized names
         // are kept too.
         var own = RuntimeInformation.RuntimeIdentifier.Split('-');
-        return parts[^1].Split('-', '.').Except(own).Any(ForeignWord().IsMatch);
+        return words.Except(own).Any(ForeignWord().IsMatch);
     }
 
     [GeneratedRegex(

@@ -70,9 +70,9 @@ public sealed partial class IgnoreFile
         return Excludes(_rules.Where(rule => rule.Pattern.StartsWith(libraries, StringComparison.Ordinal)), path, isDirectory);
     }
 
-    /// <summary>A library's build for another platform is excluded, unless a negated pattern names its directory.</summary>
+    /// <summary>A library's build for another platform is excluded, unless a negated pattern names it.</summary>
     public bool ExcludesAsForeign(string path, bool isDirectory) =>
-        isDirectory && ForeignBuilds.Contains(path) && !_rules.Exists(rule => rule.IsNegated && rule.Expression.IsMatch(path));
+        ForeignBuilds.Contains(path, isDirectory) && !_rules.Exists(rule => rule.IsNegated && rule.Expression.IsMatch(path));
 
     private static bool Excludes(IEnumerable<Rule> rules, string path, bool isDirectory) =>
         rules.LastOrDefault(rule => rule.Matches(path, isDirectory)) is { IsNegated: false };
