@@ -94,7 +94,7 @@ internal sealed class PackCommand
         Directory.CreateDirectory(folder);
         File.Move(package, destination + ".new", overwrite: true); // This may be a copy, and the directory may be served meanwhile.
         Posix.ReplaceFile(destination + ".new", destination);
-        var summary = PackageSubcommands.Describe(destination, $"{found.Count} files", isUnconfined: plugin.Manifest?.Sandbox is null);
+        var summary = PackageSubcommands.Describe(destination, $"{found.Count} files", plugin.Manifest);
         return new FileInfo(destination).Length > PackageContents.MaxStoredBytes ? $"{summary}\n\n{DescribeLargest(found)}" : summary;
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MgrPlatform.Commands;
 using MgrPlatform.Linux;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Cli.Packages;
@@ -20,9 +21,15 @@ internal static class PackageSubcommands
             {
                 var file = await File.ReadAllBytesAsync(parsed.GetRequiredValue(pem), cancellationToken);
                 using var key = PackageSignature.ReadPrivateKey(file);
+                PluginManifest manifest;
+                using (var package = PackageReader.Open(parsed.GetRequiredValue(path)))
+                {
+                    manifest = package.ReadManifest(cancellationToken);
+                }
+
                 PackageWriter.Sign(parsed.GetRequiredValue(path), key);
                 var fingerprint = PackageSignature.Fingerprint(key);
-                return Describe(parsed.GetRequiredValue(path), fingerprint is null ? "signed" : $"signed with key {fingerprint}");
+                return Describe(parsed.GetRequiredValue(path), fingerprint is null ? "signed" : $"signed with key {fingerprint}", manifest);
             });
     }
 
@@ -41,7 +48,7 @@ internal static class PackageSubcommands
             });
     }
 
-    public static string Describe(string package, string what, bool isUnconfined = false)
+    public static string Describe(string package, string what, PluginManifest? manifest)
     {
         var (size, checksum) = (new FileInfo(package).Length, Checksum.OfFile(package));
         var source = size > PackageContents.MaxStoredBytes
@@ -49,7 +56,7 @@ internal static class PackageSubcommands
             : $"-i {package}";
         return $"{package}: {what}, {(size + 1023) / 1024} KiB, sha256 {checksum}\n\n"
             + $"Install it on an mgrp manager, or with 'mgrp ceph --dir DIR' in a sidecar:\n"
-            + $"  ceph module install {(isUnconfined ? "--grant " : "")}{source}";
+            + $"  ceph module install {(manifest?.Sandbox is null ? "--grant " : "")}{source}";
     }
 
     public static Command Subcommand(Command command, Func<ParseResult, CancellationToken, Task<string>> run)
