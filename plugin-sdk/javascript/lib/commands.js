@@ -114,10 +114,8 @@ function explicitAnswer({ retval, stdout = '', stderr = '' }) {
   return { retval, ...stdoutOf(stdout), stderr };
 }
 
+// The handler has run and may have changed something, so every format gives JSON, and none gives an error.
 function formatted(value, format) {
-  if (format !== undefined && !['json', 'json-pretty', 'plain', 'yaml'].includes(format)) {
-    return refusal(`format "${format}" is not supported: use json or json-pretty`);
-  }
   let text;
   try {
     // Who did not ask for json reads it himself. Indented JSON is valid YAML too.

@@ -39,6 +39,7 @@ for (const [title, cmd, expected] of [
   ['an object as JSON on one line when json is asked for', { prefix: 'probe echo', text: 'a "b" ☃', n: 3, format: 'json' }, { stdout: '{"text":"a \\"b\\" ☃","n":3}' }],
   ['json-pretty indented by four', { prefix: 'probe echo', text: 'a', format: 'json-pretty' }, { stdout: '{\n    "text": "a"\n}' }],
   ['an object indented when no format is asked for', { prefix: 'probe echo', text: 'a' }, { stdout: '{\n    "text": "a"\n}' }],
+  ['JSON for a format that it cannot write', { prefix: 'probe echo', text: 'a', format: 'xml' }, { stdout: '{\n    "text": "a"\n}' }],
   ['a declared argument named format', { prefix: 'probe mine', format: 'json' }, { stdout: '{"format":"json"}' }],
   ['an empty text for undefined', { prefix: 'probe nothing' }, { stdout: '' }],
   ['a number as JSON', { prefix: 'probe number' }, { stdout: '42' }],
@@ -67,9 +68,8 @@ for (const [cmd, sentence] of [
   ['probe bigint', /cannot be serialized as JSON: .*BigInt/],
   ['probe symbol', /returned a symbol/],
   ['probe unheard of', /no command "probe unheard of"/],
-  [{ prefix: 'probe echo', text: 'a', format: 'xml' }, /format "xml" is not supported: use json/],
 ]) {
-  test(`A command answers -22 and says why: ${cmd.prefix ?? cmd}${cmd.format ? ' with a strange format' : ''}`, async (t) => {
+  test(`A command answers -22 and says why: ${cmd}`, async (t) => {
     const host = await running(t);
     const answer = await host.command(cmd);
     assert.equal(answer.retval, -22);
