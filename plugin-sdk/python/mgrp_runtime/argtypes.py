@@ -29,6 +29,10 @@ class Argument:
         self.example = example
 
 
+class UnresolvedHint(TypeError):
+    """A type hint names something that is not defined, or not yet."""
+
+
 class Parameter(typing.NamedTuple):
     name: str
     hint: "Any"
@@ -37,14 +41,22 @@ class Parameter(typing.NamedTuple):
     help: "Optional[Argument]" = None
 
 
-def parameters(func: "Callable[..., Any]") -> "List[Parameter]":
-    """The parameters of a command's function, with their type hints resolved.
+def parameters(func: "Callable[..., Any]", declares_format: bool = False) -> "List[Parameter]":
+    """The parameters of a command's function, with their type hints resolved, followed by the `extra_args` of its decorators.
 
-    A decorator in between may say what the signature is, with `__signature__` or the usual `functools.wraps`.
+    The extra ones are keyword-only. That leaves `format` undeclared, unless `declares_format` is set.
     """
-    known = getattr(func, "__command_parameters__", None)
-    if known is not None:
-        return known
+    found = _own_parameters(func)
+    extras: "Dict[str, Any]" = {}
+    while hasattr(func, "__wrapped__"):
+        extras.update(getattr(func, "extra_args", {}))
+        func = func.__wrapped__
+    names = {parameter.name for parameter in found}
+    return found + [Parameter(name, hint, True, declares_format and name == "format") for name, hint in extras.items() if name not in names]
+
+
+def _own_parameters(func: "Callable[..., Any]") -> "List[Parameter]":
+    """A decorator in between may say what the signature is, with `__signature__` or the usual `functools.wraps`."""
     signature = getattr(func, "__signature__", None)
     inner = func
     while signature is None and hasattr(inner, "__wrapped__"):
@@ -93,7 +105,7 @@ def _hints(func: "Any", include_extras: bool = False) -> "Dict[str, Any]":
     try:
         return typing.get_type_hints(types.SimpleNamespace(__annotations__=needed), func.__globals__, include_extras=include_extras)
     except NameError as e:
-        raise TypeError("%s: a type hint could not be resolved: %s" % (func.__qualname__, e)) from None
+        raise UnresolvedHint("%s: a type hint could not be resolved: %s" % (func.__qualname__, e)) from None
 
 
 def _help_in(hint: "Any") -> "Optional[Argument]":

@@ -13,6 +13,7 @@ from . import databases
 from .ceph_names import import_ceph_file
 from .commands import HandleCommandResult
 from .errors import NoClusterAccess
+from .event_loop import finish
 from .host import current
 from .names import MgrDBNotAllowed, MgrDBNotReady
 
@@ -103,7 +104,9 @@ def MgrModuleRecoverDB(func: _F) -> _F:
     @functools.wraps(func)
     def recover(self: Any, *args: Any, **kwargs: Any) -> Any:
         ceph = _import_ceph("MgrModuleRecoverDB") if current().is_ceph_module else None
-        return (ceph.MgrModuleRecoverDB(func) if ceph else func)(self, *args, **kwargs)
+        if ceph is None:
+            return func(self, *args, **kwargs)
+        return ceph.MgrModuleRecoverDB(lambda module: finish(func(module, *args, **kwargs)))(self)
     return recover  # type: ignore[return-value]
 
 

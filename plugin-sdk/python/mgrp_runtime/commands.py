@@ -7,10 +7,13 @@ import functools
 from typing import Any, Callable, ClassVar, Dict, List, NamedTuple, Optional, Sequence, Tuple, Type, TypeVar
 
 from . import argtypes, scope
+from .event_loop import finish
 
 HandlerFuncType = Callable[..., Tuple[int, str, str]]
 _F = TypeVar("_F", bound=Callable[..., Any])
 _Registry = TypeVar("_Registry", bound="CLICommandBase")
+
+_END_POSITIONAL = "_end_positional_"
 
 ERROR_MSG_EMPTY_INPUT_FILE = "Empty input file"
 ERROR_MSG_NO_INPUT_FILE = "Input file not specified"
@@ -22,6 +25,17 @@ class HandleCommandResult(NamedTuple):
     retval: int = 0
     stdout: str = ""
     stderr: str = ""
+
+
+def is_for_ceph_mgr() -> bool:
+    """Whether the calling module is written for ceph-mgr. A unit test can import a module without a host."""
+    host = scope.current().host
+    return host is not None and bool(host.is_ceph_module)
+
+
+def _has_implicit_named_arguments() -> bool:
+    """From 17.2 on, ceph-mgr ends the positional arguments at a `bool` or at `format`."""
+    return is_for_ceph_mgr() and scope.current().host.release != "pacific"
 
 
 def _named_argdesc(name: str, hint: Any, has_default: bool) -> Optional[str]:
@@ -64,6 +78,7 @@ class CLICommandBase:
         self.desc = ""
         self.args = ""
         self.arg_spec: Dict[str, Any] = {}
+        self._is_described = False
         self._optional: Dict[str, bool] = {}
         self._arg_help: Dict[str, Dict[str, str]] = {}
         if lost_commands := scope.current().lost_commands:
@@ -85,19 +100,45 @@ class CLICommandBase:
         return type(name, (cls,), {"COMMANDS": {}})
 
     def __call__(self, func: _F) -> _F:
+        self.desc = " ".join((func.__doc__ or "").split())
+        self.func = func
+        self._is_described = False
+        try:
+            self._describe()
+        except argtypes.UnresolvedHint:
+            pass  # The file may define the type further down. `dump_cmd` tries again, after the import.
+        if self.perm == "*":
+            setattr(func, "_mgrp_admin_command", True)  # read by remote_methods
+        self._takes_inbuf = argtypes.accepts(func, "inbuf")
+        self.COMMANDS[self.prefix] = self
+        return func
+
+    def _describe(self) -> None:
+        func = self.func
+        if self._is_described or func is None:
+            return
         described = []
         self._needs_inbuf = False
-        for name, hint, optional, positional, argument in argtypes.parameters(func):
+        is_implicit, by_name = _has_implicit_named_arguments(), False
+        for name, hint, optional, positional, argument in argtypes.parameters(func, declares_format=is_implicit):
             if name in self.KNOWN_ARGS:
                 # behind another decorator, that one decides what a missing file means
                 self._needs_inbuf |= name == "inbuf" and not optional and not hasattr(func, "__wrapped__")
+                continue
+            if name == _END_POSITIONAL:
+                by_name = True
                 continue
             if hint is None:
                 raise TypeError("command '%s': the argument '%s' of %s has no type hint; write for example '%s: str'"
                                 % (self.prefix, name, func.__qualname__, name))
             self.arg_spec[name] = hint
             self._optional[name] = optional
-            if argdesc := argtypes.to_argdesc(hint, {"name": name}, optional) if positional else _named_argdesc(name, hint, optional):
+            if positional:
+                by_name |= is_implicit and (name == "format" or argtypes.without_none(hint)[0] is bool)
+                argdesc = argtypes.to_argdesc(hint, {"name": name, "positional": "false"} if by_name else {"name": name}, optional)
+            else:
+                argdesc = _named_argdesc(name, hint, optional) or ""
+            if argdesc:
                 described.append(argdesc)
                 if argument is not None:
                     self._arg_help[name] = {"desc": argument.desc, "example": argument.example}
@@ -105,17 +146,12 @@ class CLICommandBase:
             if name not in self.arg_spec:
                 raise TypeError("command '%s': secret_args names '%s', which is not an argument of %s"
                                 % (self.prefix, name, func.__qualname__))
-        self.desc = " ".join((func.__doc__ or "").split())
         self.args = " ".join(described)
-        self.func = func
-        if self.perm == "*":
-            setattr(func, "_mgrp_admin_command", True)  # read by remote_methods
-        self._takes_inbuf = argtypes.accepts(func, "inbuf")
-        self.COMMANDS[self.prefix] = self
-        return func
+        self._is_described = True
 
     def call(self, mgr: Any, cmd_dict: Dict[str, Any], inbuf: Optional[str] = None) -> Any:
         """Run the command with the arguments that the caller gave."""
+        self._describe()
         try:
             kwargs = self._arguments(cmd_dict)
         except ValueError as e:
@@ -139,10 +175,10 @@ class CLICommandBase:
             target = name
             if isinstance(value, str) and "=" in value and name not in self.secret_args:
                 key, text = value.split("=", 1)
-                key = key.replace("-", "_")
-                if by_name or key in self.arg_spec:
+                # ceph-mgr converts hyphens only after a first name that matches exactly.
+                if by_name or (key if is_for_ceph_mgr() else key.replace("-", "_")) in self.arg_spec:
                     by_name = True
-                    target, value = key, text
+                    target, value = key.replace("-", "_"), text
             kind = self.arg_spec.get(target)
             if kind is None:
                 raise ValueError("'%s' has no argument '%s'" % (self.prefix, target))
@@ -159,6 +195,7 @@ class CLICommandBase:
         return kwargs
 
     def dump_cmd(self) -> Dict[str, Any]:
+        self._describe()
         command = {"cmd": ("%s %s" % (self.prefix, self.args)).rstrip(), "desc": self.desc, "perm": self.perm, "poll": self.poll}
         if self._arg_help:
             command["arg_help"] = self._arg_help
@@ -218,6 +255,6 @@ class Command(Dict[str, Any]):
 
         @functools.wraps(handler)
         def run(mgr: Any, *args: Any, **kwargs: Any) -> HandleCommandResult:
-            return HandleCommandResult(*handler(instance or mgr, *args, **kwargs))
+            return HandleCommandResult(*finish(handler(instance or mgr, *args, **kwargs)))
 
         return CLICommand(self.prefix, self["perm"], self["poll"])(run)

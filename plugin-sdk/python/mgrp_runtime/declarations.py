@@ -5,6 +5,7 @@ from __future__ import annotations
 import enum
 
 from . import scope
+from .commands import is_for_ceph_mgr
 from .handlers import Handlers
 from .own_names import is_hook
 
@@ -66,10 +67,16 @@ class Declarations:
 
     def _commands(self) -> "List[Dict[str, Any]]":
         commands = []
+        signatures = set()
         for entry in getattr(self._cls, "COMMANDS", None) or ():
             if not isinstance(entry, dict) or not isinstance(entry.get("cmd"), str):
                 self.warnings.append("an entry of COMMANDS has no 'cmd' and was left out: %.80r" % (entry,))
                 continue
+            # Ceph's influx declares its commands both in the list and with decorators, which loses nothing.
+            signature = tuple(frozenset(word.split(",")) for word in entry["cmd"].split())
+            if signature in signatures and is_for_ceph_mgr():
+                continue
+            signatures.add(signature)
             commands.append({"cmd": entry["cmd"].strip(), "desc": entry.get("desc") or "", "perm": entry.get("perm") or "rw",
                              "poll": entry.get("poll") in (True, "true", "True")})
             if entry.get("secret_args"):

@@ -70,6 +70,8 @@ def _wrong(what: str) -> dict[str, Any]:
 
 def refused_reply(error: BaseException) -> bytes | None:
     """The reply to a command that has not caught a refusal. For a denial, the host's message is more useful than a traceback."""
+    if _is_error_response(error) and not current().is_ceph_module:  # ceph-mgr returns its traceback.
+        return encode(to_reply(error.format_response()))  # type: ignore[attr-defined]
     code = error.errno if isinstance(error, HostError) else getattr(error, "_mgrp_errno", 0)
     is_refusal = isinstance(error, CallRefused) or (code in (errno.EACCES, errno.EPERM) and not current().is_ceph_module)
     return encode(to_reply((-code, "", str(error)))) if is_refusal else None
@@ -79,11 +81,15 @@ def deliberate_error(error: BaseException) -> tuple[int, str] | None:
     """The negative errno value and the message of an exception that a module raises to refuse a request."""
     if isinstance(error, CallRefused):
         return -error.errno, str(error)
-    # Ceph's own object_format can replace the SDK's, and has its own class.
-    if any(cls.__name__ == "ErrorResponse" and cls.__module__ == "object_format" for cls in type(error).__mro__):
+    if _is_error_response(error):
         retval, _, message = error.format_response()  # type: ignore[attr-defined]
         return -abs(retval), message
     return None
+
+
+def _is_error_response(error: BaseException) -> bool:
+    """Ceph's own object_format can replace the SDK's, and has its own class."""
+    return any(cls.__name__ == "ErrorResponseBase" and cls.__module__ == "object_format" for cls in type(error).__mro__)
 
 
 def failed_reply(message: str, trace: str | None = None) -> dict[str, Any]:

@@ -9,6 +9,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from fake_host import CallFailed, Plugins, RunnerProcess  # noqa: E402
 
 MODULE = """
+import enum
 from typing import Annotated, Literal, Optional
 from mgr_module import CLIReadCommand, MgrModule
 from mgrp import Argument
@@ -17,7 +18,8 @@ class Module(MgrModule):
     @CLIReadCommand("show")
     def show(%s:
         return 0, repr(value), ""
-class Later: pass
+class Later(enum.Enum):
+    quick = "fast"
 """
 
 ALIASES = """
@@ -49,9 +51,16 @@ class Annotations(unittest.TestCase):
                 self.assertEqual(("show name=value,type=CephInt", "1"), self.show(form, "1"))
                 self.assertIn("How many", str(self.command))
 
-    def test_an_argument_may_not(self) -> None:
-        with self.assertRaisesRegex(CallFailed, "a type hint could not be resolved: name 'Later'"):
-            self.show("self, value: %s)" % ("Later" if sys.version_info >= (3, 14) else '"Later"'), "1")
+    def test_an_argument_may_name_a_later_enum(self) -> None:
+        for hint in ['"Later"', 'Optional["Later"]'] + ["Later", "Later | None"] * (sys.version_info >= (3, 14)):
+            with self.subTest(hint):
+                declared, value = self.show("self, value: %s)" % hint, "fast")
+                self.assertIn("strings=fast,type=CephChoices", declared)
+                self.assertEqual("<Later.quick: 'fast'>", value)
+
+    def test_an_argument_whose_type_is_never_defined_fails_the_load(self) -> None:
+        with self.assertRaisesRegex(CallFailed, "Module.show: a type hint could not be resolved: name 'Never'"):
+            self.show("self, value: %s)" % ("Never" if sys.version_info >= (3, 14) else '"Never"'), "1")
 
     def test_a_keyword_only_parameter_is_a_named_argument(self) -> None:
         declared = "show name=value,positional=false,req=false,type=CephInt"

@@ -95,12 +95,12 @@ class Case(unittest.TestCase):
                 (folder / "libraries" / name).symlink_to(Path(release, "../../../lib/python3/dist-packages", name).resolve())
         return str(folder)
 
-    def start(self, folder, release, for_ceph_mgr=True):
+    def start(self, folder, release, for_ceph_mgr=True, release_name="pacific"):
         ceph = self.directory_of(release)
         environment = {"MGRP_CEPH_MODULES": ceph, "PYTHONPATH": ceph + "/libraries", "PYTHONDONTWRITEBYTECODE": "1"}
         runner = RunnerProcess(str(folder), python=PYTHON, environment=environment)
         self.addCleanup(runner.close)
-        self.declared = runner.initialize(documents="private", for_ceph_mgr=for_ceph_mgr)
+        self.declared = runner.initialize(documents="private", for_ceph_mgr=for_ceph_mgr, release=release_name)
         return runner
 
     def show(self, expression, code="", bases="", release=PACIFIC, for_ceph_mgr=True):

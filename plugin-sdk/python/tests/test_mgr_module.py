@@ -214,7 +214,7 @@ class Module(MgrModule):
         self.assertEqual(self.commands(loaded), ["ls name=count,req=false,type=CephInt", "rm name=name,type=CephString", "raw"])
         self.assertEqual(loaded.command("ls"), (0, '{"name": "t"}', ""))
         self.assertEqual(loaded.command("ls", format="json-pretty").stdout, '{\n  "name": "t"\n}')
-        self.assertEqual(loaded.command("ls", format="xml"), (-22, "", "Unsupported format: xml"))
+        self.assertEqual(loaded.command("ls", format="xml"), (0, '{\n  "name": "t"\n}', ""))
         self.assertEqual(loaded.command("ls", count=9), (-7, "", "too many"))
         self.assertEqual(loaded.command("ls", count=-1)[0], -2)
         self.assertEqual(loaded.command("rm", name="y"), (0, "", ""))

@@ -35,6 +35,7 @@ public sealed partial class HandlerContractTests
         new("command", "total", $"0 {SummedText}"),
         new("command", "tables", $"0 plain\n{RowsText}\n{SummedText}"),
         new("command", "findings", "0 *osd.1*is old*"),
+        new("command -f xml", "object", "0 {*\"up\": true*}*"), // The handler has run, so the format must not fail it.
         new("command -f json", "table", $"0 {Rows}\n"),
         new("command -f json", "total", $"0 {Summed}\n"),
         new("command -f json", "tables", $"0 {Both}\n"),

@@ -49,9 +49,9 @@ class Module(MgrModule):
         return 0, self.get_store("case", ""), ""
 
     @CLIReadCommand("act")
-    def command(self) -> Any:
+    def command(self, *, format: str = "") -> Any:
         """Act as a command"""
-        return Responder()(self.act)() if self.get_store("case") in ("object", "refuse") else self.act()
+        return Responder()(self.act)(format=format) if self.get_store("case") == "object" else self.act()
 
     @route("GET", "/act")
     def get_act(self) -> Any:
