@@ -14,7 +14,7 @@ from .. import program, release
 from ..lifecycle import processes
 from ..lifecycle.runner import log
 from ..waiting import Failure, poll
-from . import callers, cases, differences, servers, steps, verdict
+from . import callers, cases, differences, ported, servers, steps, verdict
 from .comparison import Accepted
 from .dashboard import Dashboard
 from .manager import MODULES, TIMEOUT, Manager
@@ -55,6 +55,7 @@ def _parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="packaged-modules", description=__doc__)
     parser.add_argument("--release", type=int, choices=release.NAMES, default=16, help="the Ceph release (default: 16)")
     parser.add_argument("--save", type=Path, metavar="DIR", help="store the replies in DIR, and reuse those that are there")
+    parser.add_argument("--only-samples", action="store_true", help="only compare the sample modules with ceph-mgr")
     arguments = parser.parse_args()
     arguments.mgrp = Path(os.environ.get("MGRP", "")).resolve()
     if not arguments.mgrp.is_file():
@@ -176,17 +177,24 @@ def _run_or_load(kind: str, arguments: argparse.Namespace) -> Results:
     return results
 
 
-def main() -> int:
-    arguments = _parse_arguments()
-    release.enter(arguments.release)
-    processes.adopt_orphans()
-    os.umask(0o022)
+def _compare_with_originals(arguments: argparse.Namespace) -> list[str]:
     packages = _run_or_load(_PACKAGES, arguments)
     problems = list(verdict.find_failures(packages, {}))
     if not packages.aborted:
         originals = _run_or_load(_ORIGINALS, arguments)
         problems += verdict.find_failures(originals, {})
         problems += verdict.find_differences(packages, originals, _ACCEPTED)
+    return problems
+
+
+def main() -> int:
+    arguments = _parse_arguments()
+    release.enter(arguments.release)
+    processes.adopt_orphans()
+    os.umask(0o022)
+    problems = list(ported.find_differences(arguments.mgrp))
+    if not arguments.only_samples:
+        problems += _compare_with_originals(arguments)
     for problem in problems:
         log(f"FAILED: {problem}")
     if not problems:

@@ -61,7 +61,7 @@ class Done(ConstantResponderBase):
 ERRORS = {
     "default": lambda: ErrorResponse("invalid name"),
     "missing": lambda: ErrorResponse("no such share", -errno.ENOENT),
-    "wrapped": lambda: ErrorResponse.wrap(PermissionError(errno.EACCES, "closed")),
+    "wrapped": lambda: ErrorResponse.wrap(OSError(errno.ENOSPC, "full")),
     "twice": lambda: ErrorResponse.wrap(ErrorResponse("first", -errno.EBUSY), -errno.EIO),
     "partial": Partial,
     "format": lambda: UnsupportedFormat("toml"),
