@@ -78,7 +78,7 @@ def _inner_commands(code: CodeType) -> Iterator[tuple[int, str]]:
     except (OSError, SyntaxError):
         return
     for node in ast.walk(tree):
-        if isinstance(node, ast.FunctionDef) and node.name != code.co_name:
+        if isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef)) and node.name != code.co_name:
             for decorator in node.decorator_list:
                 if any(name in ast.unparse(decorator) for name in _DECORATORS):
                     yield code.co_firstlineno + decorator.lineno - 2, node.name

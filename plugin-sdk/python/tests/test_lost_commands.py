@@ -72,6 +72,7 @@ class Module(MgrModule):
             return 0, "", ""
 """
         self.assertEqual(["module.py:6: two is not a command, because it is inside one; indent it less"], self.load(source))
+        self.assertEqual(self.load(source), self.load(source.replace("def two", "async def two")))
 
     def test_an_override_and_unrelated_data_are_not_reported(self) -> None:
         self.assertEqual([], self.load(OVERRIDE))
