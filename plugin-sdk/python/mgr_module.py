@@ -62,7 +62,7 @@ from mgrp_runtime.osdmap import CRUSHMap as CRUSHMap, OSDMap as OSDMap, OSDMapIn
 from mgrp_runtime.own_names import assignable_property as _assignable_property, prefer_mixins as _prefer_mixins
 
 if TYPE_CHECKING:
-    from typing import Literal
+    from typing import Awaitable, Literal
 
     from mgrp_runtime import document_types as _types
 
@@ -188,10 +188,10 @@ class MgrStandbyModule(ceph_module.BaseMgrStandbyModule, _Common):
         super().__init__(capsule)
         self.module_name = module_name
 
-    def serve(self) -> None:
+    def serve(self) -> Optional[Awaitable[None]]:
         raise NotImplementedError("a standby module must implement serve()")
 
-    def shutdown(self) -> None:
+    def shutdown(self) -> Optional[Awaitable[None]]:
         pass
 
     def get_active_uri(self) -> str:
@@ -264,10 +264,10 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         """Override it to return whether the module can run on this host, and if not, the reason."""
         return True, ""
 
-    def serve(self) -> None:
-        """The module's main loop, in a thread of its own. Return when `shutdown` is called."""
+    def serve(self) -> Optional[Awaitable[None]]:
+        """The module's main loop, in a thread of its own or, if it is async, on the module's event loop. Return after `shutdown`."""
 
-    def shutdown(self) -> None:
+    def shutdown(self) -> Optional[Awaitable[None]]:
         """Override it to make `serve` return and to release resources. It does not run in the thread of `serve`.
 
         Declare it as `shutdown(self, reason: str = "exit")` to get "reload", "disable", "failover" or "exit".
@@ -276,16 +276,16 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
     def export_state(self) -> Any:
         """Return up to 128 MiB of JSON for the instance that replaces this one in a reload, or None. Called after `shutdown`."""
 
-    def import_state(self, state: Any) -> None:
+    def import_state(self, state: Any) -> Optional[Awaitable[None]]:
         """Take the state of the replaced instance. Called before any command or notification, and before `serve`."""
 
-    def notify(self, notify_type: NotifyType, notify_id: Any) -> None:
+    def notify(self, notify_type: NotifyType, notify_id: Any) -> Optional[Awaitable[None]]:
         """Something in NOTIFY_TYPES has changed. For "command" `notify_id` is the tag, for "clog" the log entry."""
 
-    def config_notify(self) -> None:
+    def config_notify(self) -> Optional[Awaitable[None]]:
         """Called after an option has changed."""
 
-    def handle_command(self, inbuf: str, cmd: Dict[str, Any]) -> Union[HandleCommandResult, Tuple[int, str, str]]:
+    def handle_command(self, inbuf: str, cmd: Dict[str, Any]) -> Union[Tuple[int, str, str], Awaitable[Tuple[int, str, str]]]:
         """Handle a command of the COMMANDS list. Not needed for commands declared with a decorator."""
         raise NotImplementedError("%s lists '%s' in COMMANDS but has no handle_command" % (type(self).__name__, cmd["prefix"]))
 
@@ -305,8 +305,8 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
             return handler(cmd)  # type: ignore[call-arg, arg-type]
         return handler(inbuf, cmd)
 
-    def _config_notify(self) -> None:
-        self.config_notify()
+    def _config_notify(self) -> Any:
+        return self.config_notify()
 
     # -- about the cluster
 

@@ -55,7 +55,7 @@ class Source:
         for node, following in zip_longest(body, body[1:]):
             if isinstance(node, ast.ClassDef):
                 found = Declaration(node.name, self.class_header(node), ast.get_docstring(node) or "", self.members(node))
-            elif isinstance(node, ast.FunctionDef) and "overload" not in map(ast.unparse, node.decorator_list):
+            elif isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef)) and "overload" not in map(ast.unparse, node.decorator_list):
                 found = self.function(node)
             elif isinstance(node, (ast.Assign, ast.AnnAssign)):
                 found = self.variable(node, following)
@@ -84,10 +84,10 @@ class Source:
         public = [found for found in members.values() if not INTERNAL.fullmatch(f"{node.name}.{found.name}")]
         return sorted(public, key=lambda found: found.name != "__init__")
 
-    def function(self, node: ast.FunctionDef) -> Declaration:
+    def function(self, node: Union[ast.FunctionDef, ast.AsyncFunctionDef]) -> Declaration:
         lines = self.lines[node.lineno - 1:node.body[0].lineno - 1]
         header = one_line(" ".join(line.partition("  #")[0] for line in lines))
-        signature = re.sub(r"^def |(?<=\()(self|cls)\b(: [^,)]+)?(, /)?(, )?|( -> None)?:$", "", header)
+        signature = re.sub(r"^(async )?def |(?<=\()(self|cls)\b(: [^,)]+)?(, /)?(, )?|( -> None)?:$", "", header)
         decorators = " ".join(map(ast.unparse, node.decorator_list))
         if "property" in decorators:
             signature = signature.replace("() ->", ":")

@@ -134,7 +134,8 @@ class Batches:
     def _find(self, key: Key, daemon: Any) -> Any:
         now = self._clock()
         if (batches := self._batches.get()) is None:
-            self._batches.set(batches := {})
+            batches = {}
+            self._batches.set(batches)
         batch = batches.get(key)
         if batch is None or now > batch.expires:
             if len(batches) >= _MOST_BATCHES:

@@ -6,6 +6,7 @@ import enum
 
 from . import scope
 from .commands import is_for_ceph_mgr
+from .event_loop import finish
 from .handlers import Handlers
 from .own_names import is_hook
 
@@ -40,7 +41,7 @@ class Declarations:
         if check is None:
             return True, ""
         try:
-            can, reason = check()
+            can, reason = finish(check())
         except Exception as e:
             return False, "can_run() failed: %s: %s" % (type(e).__name__, e)
         return bool(can), str(reason or "")

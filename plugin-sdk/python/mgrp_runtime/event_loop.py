@@ -103,10 +103,10 @@ def construct(cls: type, create: Callable[[], Any]) -> Any:
 
 def _explain_cancellation(error: BaseException, cancellation: Cancellation | None) -> Cancelled:
     if cancellation is None or not cancellation.has_expired():
-        return Cancelled("it was cancelled", errno=-errno.ECANCELED)
+        return Cancelled("the handler was cancelled, so its work may be incomplete", errno=-errno.ECANCELED)
     import traceback
     # The stacks that the host logs for a late call show only threads, and a suspended coroutine has none.
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if "/mgrp_runtime/" not in frame.filename]
     logging.getLogger("mgrp").warning("a handler was cancelled at its deadline, while it was waiting here:\n%s",
                                       "".join(traceback.format_list(frames)).rstrip())
-    return Cancelled("it was cancelled at its deadline", errno=-errno.ETIMEDOUT)
+    return Cancelled("the handler was cancelled at its deadline", errno=-errno.ETIMEDOUT)

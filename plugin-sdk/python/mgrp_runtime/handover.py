@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import errno
 
+from .errors import ProtocolFailure, describe
+from .event_loop import finish, finish_hook
 from .loader import trimmed_traceback
-from .wire import Connection, encode
+from .wire import encode
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -22,24 +24,22 @@ def shut_down(module: Any, reason: str) -> None:
         function = function.__wrapped__
     code = getattr(function, "__code__", None)
     if code is not None and "reason" in code.co_varnames[:code.co_argcount + code.co_kwonlyargcount]:
-        shutdown(reason=reason)
+        finish_hook(shutdown(reason=reason), "shutdown")
     else:
-        shutdown()
+        finish_hook(shutdown(), "shutdown")
 
 
-def respond_with_state(connection: Connection, request: int, module: Any, limit: int) -> None:
-    """Respond to `shutdown` with the module's state, or with the reason why there is none."""
+def export_state(module: Any, limit: int) -> bytes | ProtocolFailure:
+    """The response to `shutdown`: the module's state, or the reason why there is none."""
     try:
-        result = encode({"state": module.export_state()})
+        result = encode({"state": finish(module.export_state())})
     except BaseException as e:
-        connection.fail(request, "%s: %s" % (type(e).__name__, e), data={"errno": -errno.EINVAL, "traceback": trimmed_traceback(e)})
-        return
+        return ProtocolFailure(describe(e), errno=-errno.EINVAL, traceback=trimmed_traceback(e))
     if len(result) > limit:
-        connection.fail(request, "export_state returned %d bytes, which is too large" % len(result), data={"errno": -errno.E2BIG})
-    else:
-        connection.answer(request, result)
+        return ProtocolFailure("export_state returned %d bytes, which is too large" % len(result), errno=-errno.E2BIG)
+    return result
 
 
 def import_state(module: Any, state: Any) -> Dict[str, Any]:
-    module.import_state(state)
+    finish_hook(module.import_state(state), "import_state")
     return {}

@@ -32,9 +32,8 @@ class LoopThread:
         self.loop = asyncio.new_event_loop()
         self._lock = threading.Lock()
         self._is_closed = False
-        self._is_stopping = False
         self._tasks: set[asyncio.Task[None]] = set()  # The loop has only weak references.
-        self._waiters: set[threading.Event] = set()
+        self._waiters: dict[threading.Event, Cancellation] = {}
         self.thread = threading.Thread(target=self._run, name="mgr.loop", daemon=True)
         try:
             self.thread.start()
@@ -43,7 +42,7 @@ class LoopThread:
             raise
 
     def start(self, create: Callable[[], Coroutine[Any, Any, None]], context: Context, done: Callable[[], None] = lambda: None) -> None:
-        """Runs `create()` as a task in `context`. It must handle its own failures."""
+        """Runs `create()` as a task in `context`. It must handle its own failures, and end by itself when the module stops."""
         def forget(task: asyncio.Task[None]) -> None:
             self._tasks.discard(task)
             done()
@@ -64,18 +63,17 @@ class LoopThread:
             try:
                 outcomes.append(Outcome(await cancellable(awaitable, watched), None, False))
             except BaseException as error:  # asyncio would let a SystemExit stop the loop.
-                is_ours = watched.is_cancelled or self._is_stopping
-                outcomes.append(Outcome(None, error, is_ours and isinstance(error, asyncio.CancelledError)))
+                outcomes.append(Outcome(None, error, watched.is_cancelled and isinstance(error, asyncio.CancelledError)))
 
         with self._lock:
             if self._is_closed:
                 ended.set()
             else:
-                self._waiters.add(ended)
+                self._waiters[ended] = watched
                 self.start(drive, context, ended.set)
         ended.wait()
         with self._lock:
-            self._waiters.discard(ended)
+            self._waiters.pop(ended, None)
         return outcomes.pop() if outcomes else Outcome(None, asyncio.CancelledError(), True)
 
     def wake(self) -> None:
@@ -97,9 +95,12 @@ class LoopThread:
                 self.loop.call_soon_threadsafe(self.loop.stop)
 
     async def _cancel_others(self) -> None:
-        self._is_stopping = True
+        """The SDK's own tasks are cancelled only once, because a second time would interrupt their clean-up."""
+        with self._lock:
+            for cancellation in self._waiters.values():
+                cancellation.cancel()
         tasks = asyncio.all_tasks() - {asyncio.current_task()}
-        for task in tasks:
+        for task in tasks - self._tasks:
             task.cancel()
         if tasks:
             await asyncio.wait(tasks)

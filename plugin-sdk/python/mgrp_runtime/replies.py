@@ -51,11 +51,11 @@ def to_reply(result: Any) -> dict[str, Any]:
 
 
 def encode_objects(value: Any) -> bytes:
-    """JSON for a value that can have a dataclass or an enum. Values without them are encoded without a pass over them."""
+    """JSON for a value that may need `plain`. Other values are encoded without a pass over them."""
     try:
         return encode(value)
-    except TypeError:
-        from .shapes import plain
+    except (TypeError, ValueError):
+        from .json_values import plain
         return encode(plain(value))
 
 

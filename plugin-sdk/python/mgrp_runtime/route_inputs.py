@@ -6,7 +6,8 @@ import inspect
 import typing
 from typing import Any
 
-from .shapes import Collection, InvalidRequest, Named, Scalar, Shape, is_bytes, leaves, plain
+from .json_values import plain
+from .shapes import Collection, InvalidRequest, Named, Scalar, Shape, is_bytes, leaves
 
 BINARY = "application/octet-stream"
 

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import functools
 import logging
 import threading
 import time
 
+from . import event_loop, flow
+from .cancellation import Cancellation
 from .errors import HostError, StreamError, describe
 from .loader import trimmed_traceback
 from .replies import encode_objects
@@ -16,12 +19,12 @@ from .workers import Workers
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Callable, Collection
+    from typing import Any, Callable, Collection, Iterator, Sequence
 
-    from .streamed_bodies import StreamedBody
+    from .streamed_bodies import AsyncItems, StreamedBody
     from .streams import IncomingStream, OutgoingStream
 
-_STREAM_THREADS = 1024  # More than the host's limit of open streams, because a handler can outlive its stream.
+_MAX_STREAMS = 1024  # More than the host's limit of open streams, because a handler can outlive its stream.
 _MAX_MESSAGE_LENGTH = 16 * 1024
 _MAX_TRACEBACK_LENGTH = 128 * 1024
 _NOT_STARTED = b'{"status":503,"not_started":true}'
@@ -33,11 +36,13 @@ class RouteCall:
     """One request, from its arrival until its response is complete."""
 
     outgoing: OutgoingStream | None = None
+    producer: Cancellation | None = None  # That of the task which sends an async body.
     is_wanted = True
     is_cancelled = False
 
-    def __init__(self, number: int, incoming: IncomingStream | None, is_streaming: bool):
+    def __init__(self, number: int, incoming: IncomingStream | None, is_streaming: bool, deadline_ms: float | None):
         self.number = number
+        self.handler = Cancellation(deadline_ms)
         self.is_streaming = is_streaming
         self._incoming = incoming
         self.stream = None if incoming is None else incoming.buffered()
@@ -59,6 +64,8 @@ class RouteCall:
             self.outgoing.abort("the request was cancelled")
         for event in self._events:
             event.set()
+        if self.producer is not None:
+            self.producer.cancel()
         self.close_request()
 
     def close_request(self) -> None:
@@ -69,7 +76,10 @@ class RouteCall:
 
 
 class RouteRequests:
-    """`turn` runs the module's commands and ordinary handlers. Streams and the handlers of `streaming` routes get their own threads."""
+    """`turn` runs the module's commands and ordinary handlers. Streams and the handlers of `streaming` routes get their own threads.
+
+    An async stream is a task on the module's event loop instead.
+    """
 
     def __init__(self, connection: Connection, turn: Workers, handle: Callable[[str, Any], dict[str, Any]],
                  fail: Callable[[int, BaseException], None], flush_metrics: Callable[[], None]):
@@ -79,12 +89,13 @@ class RouteRequests:
         self._fail = fail
         self._flush_metrics = flush_metrics
         self._calls: dict[int, RouteCall] = {}
-        self._threads = threading.BoundedSemaphore(_STREAM_THREADS)
+        self._places = threading.BoundedSemaphore(_MAX_STREAMS)
 
     def start(self, number: int, params: dict[str, Any], streaming: Collection[str]) -> None:
         key = "%s %s" % (params["method"], params["route"])
         latest_start = time.monotonic() + params.get("start_within_ms", float("inf")) / 1000
-        call = params["call"] = self._calls[number] = RouteCall(number, params.pop("stream", None), key in streaming)
+        call = RouteCall(number, params.pop("stream", None), key in streaming, params.get("deadline_ms"))
+        params["call"] = self._calls[number] = call
         submit = self._start_thread if call.is_streaming else self._turn.submit
         if not submit(lambda: self._run(call, key, params, latest_start)):
             self._refuse(call)
@@ -93,6 +104,7 @@ class RouteRequests:
         if (call := self._calls.get(number)) is not None:
             call.is_wanted = False
             call.cancel()
+            call.handler.cancel()
 
     def close(self) -> None:
         for number in list(self._calls):
@@ -108,7 +120,7 @@ class RouteRequests:
                 finally:
                     self._flush_metrics()
                 if "stream" in result:
-                    self._start_stream(call, result.pop("stream"), result)
+                    self._start_stream(call, result.pop("stream"), result, params.get("within") or ())
                     return
                 if call.is_wanted and "body" in result:
                     body = result.pop("body")
@@ -120,37 +132,67 @@ class RouteRequests:
                 self._fail(call.number, error)
         self._finish(call)
 
-    def _start_stream(self, call: RouteCall, body: StreamedBody, result: dict[str, Any]) -> None:
-        if call.is_streaming:
+    def _start_stream(self, call: RouteCall, body: StreamedBody | AsyncItems, result: dict[str, Any], within: Sequence[int]) -> None:
+        from .streamed_bodies import AsyncItems
+        if isinstance(body, AsyncItems):
+            self._start_task(call, body, result, within)
+        elif call.is_streaming:
             self._send_stream(call, body, result)
-        elif not self._start_thread(lambda: self._send_stream(call, body, result)):
+        elif not self._start_thread(functools.partial(self._send_stream, call, body, result)):
             body.close()
             self._refuse(call)
 
+    def _start_task(self, call: RouteCall, body: AsyncItems, result: dict[str, Any], within: Sequence[int]) -> None:
+        loop = event_loop.current()
+        with flow.triggered_by(trigger="route"):
+            context = flow.call(flow.for_task, flow.Flow(within, is_request=True))
+        if self._places.acquire(blocking=False):
+            loop.start(lambda: self._send_async_stream(call, body, result), context, self._places.release)
+        else:
+            event_loop.finish(body.close())
+            self._refuse(call)
+
     def _send_stream(self, call: RouteCall, body: StreamedBody, result: dict[str, Any]) -> None:
+        if (stream := self._open_stream(call, result)) is not None:
+            with self._writing(stream):
+                body.write_to(stream, stream.wait_for_reader())
+                body.close()
+        with self._closing(call):
+            body.close()
+
+    async def _send_async_stream(self, call: RouteCall, body: AsyncItems, result: dict[str, Any]) -> None:
+        from asyncio import CancelledError
+
+        from .loop_thread import cancellable
+        call.producer = producer = Cancellation()
+        if (stream := self._open_stream(call, result)) is not None:
+            with self._writing(stream):
+                try:
+                    await cancellable(body.write_to(stream), producer)
+                except CancelledError:
+                    stream.check()  # While the stream is open, the cancellation is the module's own, and so a failure.
+                    raise
+                await body.close()
+        with self._closing(call):
+            await body.close()
+
+    def _open_stream(self, call: RouteCall, result: dict[str, Any]) -> OutgoingStream | None:
         try:
             if call.is_wanted:
                 head = b'{"jsonrpc":"2.0","id":%d,"result":%s}' % (call.number, encode(result))
-                self._write(call, body, self._connection.streams.open(head, call.cancel))
+                call.outgoing = self._connection.streams.open(head, call.cancel)
         except Exception as error:
             with contextlib.suppress(HostError):
-                if call.outgoing is None:
-                    self._fail(call.number, error)
-        finally:
-            call.cancel()
-            self._finish(call)
-            try:
-                body.close()
-            except Exception:
-                log.exception("the body of a route's response cannot be closed")
-
-    def _write(self, call: RouteCall, body: StreamedBody, stream: OutgoingStream) -> None:
-        call.outgoing = stream
+                self._fail(call.number, error)
         if call.is_cancelled:
             call.cancel()
+        return call.outgoing
+
+    @contextlib.contextmanager
+    def _writing(self, stream: OutgoingStream) -> Iterator[None]:
+        """Ends the stream, or aborts it if its body fails."""
         try:
-            body.write_to(stream, stream.wait_for_reader())
-            body.close()
+            yield
             self._flush_metrics()
         except StreamError as error:
             stream.abort(str(error))
@@ -161,20 +203,29 @@ class RouteRequests:
         else:
             stream.end()
 
+    @contextlib.contextmanager
+    def _closing(self, call: RouteCall) -> Iterator[None]:
+        call.cancel()
+        self._finish(call)
+        try:
+            yield
+        except Exception:
+            log.exception("the body of a route's response cannot be closed")
+
     def _start_thread(self, job: Callable[[], None]) -> bool:
         """A pool would queue the job when it has no thread, and an event stream can keep its thread for days."""
         def run() -> None:
             try:
                 job()
             finally:
-                self._threads.release()
+                self._places.release()
 
-        if not self._threads.acquire(blocking=False):
+        if not self._places.acquire(blocking=False):
             return False
         try:
             threading.Thread(target=run, name="mgr.stream", daemon=True).start()
         except RuntimeError:
-            self._threads.release()
+            self._places.release()
             return False
         return True
 

@@ -13,10 +13,11 @@ from collections import abc
 from typing import Any, Callable, Mapping
 
 from .argtypes import _without_alias, signature_of
+from .json_values import is_dataclass
 from .route_inputs import BINARY, Input, RouteRequest, names_in_body
 from .server_events import EventStream
 from .shapes import (Choice, Collection, Either, Field, InvalidRequest, Limited, Named, Opaque, Record, Scalar, Schema, Shape,
-                     Unresolved, alternatives, find, is_bytes, is_dataclass, leaves, resolve, shape_of)
+                     Unresolved, alternatives, find, is_bytes, leaves, resolve, shape_of)
 
 _ANY_MEDIA = "*/*"
 _JSON = "application/json"
@@ -257,9 +258,11 @@ class RouteSignature:
 
 def _is_stream_type(hint: Any) -> bool:
     origin = typing.get_origin(hint) or hint
+    if origin is abc.AsyncIterable:
+        return True
     if origin is abc.Iterable:  # Any other iterable can be a list, which is sent as JSON.
         return typing.get_args(hint) == (bytes,)
-    return isinstance(origin, type) and issubclass(origin, (abc.Iterator, io.IOBase, typing.IO))
+    return isinstance(origin, type) and issubclass(origin, (abc.Iterator, abc.AsyncIterator, io.IOBase, typing.IO))
 
 
 def _is_plain_enum(shape: Scalar) -> bool:

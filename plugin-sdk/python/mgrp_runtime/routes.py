@@ -11,17 +11,19 @@ import json as jsonlib
 import sys
 import threading
 import types
-from typing import IO, Any, BinaryIO, Callable, Iterator, Mapping, Sequence, TypeVar
+from typing import IO, Any, AsyncIterator, BinaryIO, Callable, Iterator, Mapping, Sequence, TypeVar
 
 from .errors import StreamError
+from .event_loop import finish
 from .findings import Findings
 from .handlers import Handler, Handlers, description
 from .host import current
+from .json_values import is_dataclass, plain
 from .replies import deliberate_error, encode_objects, to_reply
 from .route_inputs import UnreadableBody
 from .route_signature import RouteSignature
 from .server_events import EventStream
-from .shapes import InvalidRequest, Named, is_dataclass, plain
+from .shapes import InvalidRequest, Named
 from .tables import Table, Tables, json_default, members_of, needs_rendering
 
 _F = TypeVar("_F", bound=Callable[..., Any])
@@ -67,6 +69,17 @@ class Request:
         """
         return (self._call and self._call.stream) or io.BufferedReader(io.BytesIO(self._body))  # type: ignore[arg-type]
 
+    async def chunks(self) -> AsyncIterator[bytes]:
+        """The body for async code: `async for chunk in request.chunks()`. It fails like `stream` if the body is cut off."""
+        if self._call is None or self._call.stream is None:
+            if data := self.stream.read():
+                yield data
+        elif "stream" in vars(self):
+            raise RuntimeError("request.stream may have buffered a part of the body; use either request.stream or request.chunks()")
+        else:
+            while data := await self._call.stream.raw.read_part():
+                yield data
+
     @functools.cached_property
     def cancelled(self) -> threading.Event:
         """Set when the request's stream is aborted, and when a streamed response is over for any reason, such as a disconnect."""
@@ -103,8 +116,8 @@ class Response:
     A file, an iterator or an `EventStream` is streamed, as if the `route` had returned it.
     """
 
-    def __init__(self, body: str | bytes | IO[bytes] | io.IOBase | Iterator[bytes | str] | EventStream = "", *, status: int = 200,
-                 headers: Mapping[str, str] | None = None, json: Any = _NO_JSON):
+    def __init__(self, body: str | bytes | IO[bytes] | io.IOBase | Iterator[bytes | str] | AsyncIterator[bytes | str] | EventStream = "",
+                 *, status: int = 200, headers: Mapping[str, str] | None = None, json: Any = _NO_JSON):
         if json is not _NO_JSON and body:
             raise ValueError("a Response has either a body or json, not both")
         if not isinstance(body, (str, bytes, bytearray)) and not _is_stream(body):
@@ -122,7 +135,7 @@ class Response:
     @property
     def body(self) -> bytes:
         if self._json is not _NO_JSON:
-            return jsonlib.dumps(self._json, default=json_default).encode()
+            return jsonlib.dumps(plain(self._json), default=json_default).encode()
         if not isinstance(self._content, (str, bytes, bytearray)):
             raise TypeError("the body of this Response is a stream, which only its client can read")
         return self._content.encode() if isinstance(self._content, str) else bytes(self._content)
@@ -173,10 +186,10 @@ def route(method: str, path: str, *, perm: str | None = None, responses: Mapping
     returns a `Response` lists the type of the body for each of its statuses in `responses`, for the OpenAPI document:
     `{201: Share, 304: None}`.
 
-    To stream the response, return an open binary file, an iterator of bytes or str, or an `EventStream`. The SDK closes it. A regular
-    file is sent from its current position, and supports `Range`. A generator starts after the status was sent, so an exception in it
-    aborts the transfer. With `max_body_bytes`, the method reads a body of up to that size from `request.stream`. Such a method,
-    and every generator, runs on its own thread, at the same time as the module's other handlers. A request to it with
+    To stream the response, return an open binary file, a plain or async iterator of bytes or str, or an `EventStream`. The SDK closes
+    it. A regular file is sent from its current position, and supports `Range`. A generator starts after the status was sent, so an
+    exception in it aborts the transfer. With `max_body_bytes`, the method reads a body of up to that size from `request.stream` or
+    `request.chunks()`. Such a method, and every generator, runs at the same time as the module's other handlers. A request to it with
     "Content-Range" or "Content-Encoding" is refused, unless the method implements that header and lists it in `body_headers`.
     """
     verb = str(method).upper()
@@ -192,8 +205,6 @@ def route(method: str, path: str, *, perm: str | None = None, responses: Mapping
         raise ValueError("the max_body_bytes of a route must be a positive int, not %r" % (max_body_bytes,))
 
     def decorate(function: _F) -> _F:
-        if inspect.iscoroutinefunction(function):
-            raise TypeError("the route %s is async; use a plain method" % function.__qualname__)
         declaration: dict[str, Any] = {"method": verb, "path": path, "desc": description(function), "perm": perm}
         if max_body_bytes is not None:
             declaration["max_body_bytes"] = max_body_bytes
@@ -225,7 +236,7 @@ def _is_stream(value: Any) -> bool:
     if isinstance(value, (dict, list, tuple)) or is_dataclass(value):
         return False
     is_file = callable(getattr(value, "read", None)) and callable(getattr(value, "close", None))
-    return is_file or isinstance(value, EventStream) or hasattr(type(value), "__next__")
+    return is_file or isinstance(value, EventStream) or hasattr(type(value), "__next__") or hasattr(type(value), "__anext__")
 
 
 def _status_response(status: int, message: str) -> Response:
@@ -313,7 +324,7 @@ class _Route(Handler):
     def call(self, method: Callable[..., Any], params: dict[str, Any]) -> dict[str, Any]:
         signature = self._signature(method)
         try:
-            result = signature.call(method, lambda: Request(params))
+            result = finish(signature.call(method, lambda: Request(params)))
         except InvalidRequest as error:
             result = _status_response(error.status, str(error))
         except StreamError as error:

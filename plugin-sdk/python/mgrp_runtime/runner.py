@@ -12,7 +12,8 @@ import time
 
 from . import host as host_module
 from . import PROTOCOL, VERSION, ceph_patches, databases, handover, idle_memory, lazy_imports, logs, lost_commands, remote_methods
-from . import event_loop, flow, scope, transfer
+from . import event_loop, exit_handlers, flow, hooks, scope, transfer
+from .cancellation import Cancellation
 from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure, describe
 from .handlers import Handlers
@@ -20,6 +21,7 @@ from .loader import Plugin, trimmed_traceback
 from .profile_requests import ProfileRequests
 from .replies import deliberate_error, failed_reply, refused_reply, to_reply
 from .schedule_runs import ScheduleRuns
+from .serving import Serving
 from .settings import stored_texts
 from .wire import Connection, encode
 from .workers import Workers
@@ -33,7 +35,6 @@ if TYPE_CHECKING:
 
 # ceph-mgr runs a `remote` call on its caller's thread, so a slow one must not delay another.
 _REMOTE_THREADS = 1024
-_SERVE_GRACE = 1.0
 _MAX_ERROR_LENGTH = 256 * 1024
 _MAX_MESSAGE_LENGTH = 16 * 1024
 
@@ -54,14 +55,15 @@ class Runner:
         self._schedules = ScheduleRuns()
         self._profiles = ProfileRequests(self.connection)
         self._serves = False
-        self._serve_thread: "Optional[threading.Thread]" = None
+        self._serving = Serving()
+        self._scope = scope.Scope()
         self._stopping = False
         self._reply_bytes = self.connection.message_bytes
         self._commands = Workers("mgr.command")
         self._notifies = Workers("mgr.notify")
         self._remotes = Workers("mgr.remote", _REMOTE_THREADS)
         self._completions = Workers("mgr.complete")
-        self._open: "Set[int]" = set()
+        self._open: "Dict[int, Cancellation]" = {}
         self._routes: "Optional[RouteRequests]" = None
         self._streaming_routes: "Set[str]" = set()
         self._requests: "Dict[str, Callable[[int, Any], None]]" = {
@@ -102,6 +104,8 @@ class Runner:
             part.close()
         if self._host is not None:
             self._host.metrics.close()
+        if self._scope.loop is not None:
+            self._scope.loop.close()
 
     def run(self) -> "NoReturn":
         """Serve the host until it closes the connection; the process ends with it."""
@@ -136,15 +140,16 @@ class Runner:
             except Exception as e:
                 self.connection.fail(number, "'%s' is malformed: %s: %s" % (method, type(e).__name__, e), BAD_PARAMS)
 
-    def _work(self, workers: Workers, number: int, job: "Callable[[], Any]", within: "Any" = None) -> None:
+    def _work(self, workers: Workers, number: int, job: "Callable[[], Any]", params: "Any" = None) -> None:
         """Run `job` on a worker and answer with its result; a cancelled one is not started, or not answered."""
+        within, cancellation = params and params.get("within"), Cancellation(params and params.get("deadline_ms") or None)
 
         def run() -> None:
             if number not in self._open:
                 return
             try:
                 try:
-                    result = flow.call(job, flow.Flow(within or (), is_request=True))
+                    result = flow.call(job, flow.Flow(within or (), None, True, cancellation))
                 finally:
                     self._flush_metrics()
                 if not isinstance(result, bytes):
@@ -156,7 +161,7 @@ class Runner:
                 if self._take(number):
                     self.connection.answer(number, result)
 
-        self._open.add(number)
+        self._open[number] = cancellation
         if not workers.submit(run):
             self._take(number)
             self.connection.fail(number, "%d calls are already queued in this runner" % workers.bound, data={"errno": -errno.EAGAIN})
@@ -173,11 +178,7 @@ class Runner:
 
     def _take(self, number: int) -> bool:
         """Whether the answer is still wanted; from now on it is not."""
-        try:
-            self._open.remove(number)
-            return True
-        except KeyError:
-            return False
+        return self._open.pop(number, None) is not None
 
     def _on_ping(self, number: int, params: "Any") -> None:
         self.connection.answer(number, b"{}")
@@ -187,8 +188,11 @@ class Runner:
         self._profiles.cancel(params.get("id"))
         if self._routes is not None:
             self._routes.cancel(params.get("id"))
+        cancellation = self._open.get(params.get("id"))
         if not self._schedules.cancel(params.get("id")):
-            self._open.discard(params.get("id"))
+            self._take(params.get("id"))
+        if cancellation is not None:
+            cancellation.cancel()
 
     def _on_options(self, params: "Any") -> None:
         host = self._host
@@ -213,10 +217,9 @@ class Runner:
 
     def _config_notify(self) -> None:
         try:
-            # `_config_notify` is mgr_module's own, which calls the module's; Kraken has neither
-            method = getattr(self._module, "_config_notify", None) or getattr(self._module, "config_notify", None)
-            if method is not None:
-                method()
+            hooks.notify_of_config(self._module)
+        except event_loop.Cancelled:
+            pass  # The module is stopping.
         except Exception as e:
             log.exception("config_notify failed")
             self.connection.notify("config_failed", {"message": describe(e)[:_MAX_MESSAGE_LENGTH]})
@@ -234,7 +237,8 @@ class Runner:
         self._reply_bytes = limits.get("reply_bytes") or self._reply_bytes
         self._host = host_module.Host(self.connection, params, self._completions.submit)
         host_module.use(self._host)
-        scope.current().use_log(logs.HostLogHandler(self._log))
+        self._scope = scope.current()
+        self._scope.use_log(logs.HostLogHandler(self._log))
         self._follow_log_level()
         self._work(self._commands, number, lambda: self._initialize(params))
         self._commands.limit = max(1, limits.get("concurrency") or 1)
@@ -260,17 +264,17 @@ class Runner:
             databases.prepare(self._host)
             forced = not can_run and self._host.is_ceph_module and not params.get("describe")
             if params.get("standby"):
-                self._module = _construct_standby(plugin.find_standby_class(loaded), cls, name)
+                self._module = hooks.construct_standby(plugin.find_standby_class(loaded), cls, name)
             elif forced:
                 try:
-                    self._module = _construct(cls, name)
+                    self._module = hooks.construct(cls, name)
                 except Exception:
                     log.debug("it cannot run here, and cannot be constructed", exc_info=True)
             elif can_run and not params.get("describe"):
                 try:
                     if plugin.opens_databases():  # snap_schedule that fails at its first one keeps a lock, and answers no more
                         self._host.databases.need()
-                    self._module = _construct(cls, name)
+                    self._module = hooks.construct(cls, name)
                 except NoClusterAccess as e:  # Some of Ceph's: no restart and no operator can mend that.
                     where = plugin.load_failure(e).data
                     can_run, reason = False, "%s (%s:%s)" % (e, where["file"], where["line"]) if "file" in where else str(e)
@@ -285,6 +289,8 @@ class Runner:
         self._handlers = declared.handlers
         wire = declared.wire(can_run, reason, self._host.metrics.complete())
         self._streaming_routes = {"%(method)s %(path)s" % route for route in wire["routes"] if "max_body_bytes" in route}
+        self._host.own_commands = [command["cmd"].partition("=")[0].rpartition(" ")[0] if "=" in command["cmd"] else command["cmd"]
+                                   for command in wire["commands"]]
         scope.current().lost_commands = None
         if messages := lost.find(cls, self._module, wire["commands"]):
             wire["lost_commands"] = messages
@@ -292,9 +298,7 @@ class Runner:
 
     def _on_migrate_store(self, number: int, params: "Any") -> None:
         def job() -> "Dict[str, Any]":
-            result = self._module.migrate_store(params["from_version"])
-            if hasattr(result, "send"):  # A coroutine or a generator, whose body has not run.
-                raise TypeError("migrate_store must be a plain function, without 'async' or 'yield'")
+            event_loop.finish_hook(self._module.migrate_store(params["from_version"]), "migrate_store")
             return {}
 
         self._work(self._commands, number, job)
@@ -310,19 +314,15 @@ class Runner:
         self._host.metrics.start()
         if self._host.is_ceph_module:
             idle_memory.trim_later()  # Their imports and connections leave much freed memory behind.
-        if self._serves and self._serve_thread is None:
-            self._serve_thread = threading.Thread(target=self._serve, name="mgr." + self._host.module, daemon=True)
-            self._serve_thread.start()
+        if self._serves:
+            self._serving.start(self._module, self._host.module, self._on_serve_ended)
         self.connection.answer(number, b"{}")
 
-    def _serve(self) -> None:
+    def _on_serve_ended(self, e: "Optional[BaseException]") -> None:
         try:
-            error = None
-            try:
-                self._module.serve()
-            except BaseException as e:
-                error = {"message": describe(e)[:_MAX_ERROR_LENGTH], "traceback": trimmed_traceback(e)[:_MAX_ERROR_LENGTH]}
             if not self._stopping:
+                error = None if e is None else {
+                    "message": describe(e)[:_MAX_ERROR_LENGTH], "traceback": trimmed_traceback(e)[:_MAX_ERROR_LENGTH]}
                 self._log.flush()
                 self.connection.notify("serve_ended", {"error": error})
         except BaseException:
@@ -331,7 +331,7 @@ class Runner:
     # -- calls into the module
 
     def _on_command(self, number: int, params: "Any") -> None:
-        self._work(self._commands, number, lambda: self._command(params), params.get("within"))
+        self._work(self._commands, number, lambda: self._command(params), params)
 
     def _command(self, params: "Any") -> bytes:
         module, host = self._module, self._host
@@ -339,8 +339,10 @@ class Runner:
             raise ProtocolFailure("there is no module yet", errno=-errno.EAGAIN)
         host.session, host.caller = params.get("session"), params.get("caller", "")
         try:
-            result = _call_command(module, params["cmd"], _input(params))
+            result = hooks.call_command(module, params["cmd"], _input(params))
             reply = encode(to_reply(result))
+        except event_loop.Cancelled:
+            raise
         except BaseException as e:
             reply = refused_reply(e) or encode(failed_reply(describe(e)[:_MAX_MESSAGE_LENGTH], trimmed_traceback(e)))
         finally:
@@ -364,7 +366,8 @@ class Runner:
         self._routes.start(number, params, self._streaming_routes)
 
     def _handle_route(self, key: str, params: "Any") -> "Any":
-        return flow.call(lambda: self._handle("route", key, params), flow.Flow(params.get("within") or (), is_request=True))
+        here = flow.Flow(params.get("within") or (), None, True, params["call"].handler)
+        return flow.call(lambda: self._handle("route", key, params), here)
 
     def _on_describe_routes(self, number: int, params: "Any") -> None:
         from .routes import describe_routes
@@ -387,7 +390,8 @@ class Runner:
                 pass
             if self._host is not None:
                 self._host.batches.clear()
-            self._module.notify(params["type"], params.get("id", ""))
+            with contextlib.suppress(event_loop.Cancelled):  # The host would report a crash, but the module is only stopping.
+                event_loop.finish_hook(self._module.notify(params["type"], params.get("id", "")), "notify")
             return {}
 
         self._work(self._notifies, number, job)
@@ -397,13 +401,13 @@ class Runner:
             method = remote_methods.find(self._module, self._host.module if self._host else "", params["method"], params.get("scope"))
             args, kwargs = transfer.unpack_arguments(params)
             try:
-                return transfer.pack_result(method(*args, **kwargs))
+                return transfer.pack_result(event_loop.finish(method(*args, **kwargs)))
             except Exception as e:
                 if deliberate_error(e):  # With its own errno, the caller could take it for a missing or starting module.
                     raise ProtocolFailure(describe(e), errno=-errno.EINVAL, traceback=trimmed_traceback(e), deliberate=True) from None
                 raise
 
-        self._work(self._remotes, number, job, params.get("within"))
+        self._work(self._remotes, number, job, params)
 
     # -- leaving
 
@@ -423,15 +427,17 @@ class Runner:
             handover.shut_down(self._module, params.get("reason") or "exit")
         except BaseException:
             log.exception("shutdown failed")
+        self._serving.stop(self._module, end)
+        # Only now has serve stopped changing the state, and no exit handler has closed anything yet.
+        state = handover.export_state(self._module, self._reply_bytes) if params.get("export_state") else b"{}"
+        exit_handlers.run(end)
         try:
             self._log.flush()
             self._flush_metrics()
-            if not params.get("export_state"):
-                self.connection.answer(number, b"{}")
-            if self._serve_thread is not None:
-                self._serve_thread.join(max(0.0, min(_SERVE_GRACE, (end - time.monotonic()) / 2)))
-            if params.get("export_state"):  # only now has serve stopped changing the state
-                handover.respond_with_state(self.connection, number, self._module, self._reply_bytes)
+            if isinstance(state, bytes):  # The response is last, because the host kills the process soon after it.
+                self.connection.answer(number, state)
+            else:
+                self._fail(number, state)
             if self._host is not None:
                 self._host.librados.close()
             self._log.flush()
@@ -440,31 +446,6 @@ class Runner:
         except (HostError, OSError, ValueError):
             pass
         self._leave(0)
-
-
-def _construct(cls: "Any", name: str) -> "Any":
-    from ceph_module import BaseMgrModule
-    if not issubclass(cls, BaseMgrModule):
-        return cls(name)  # on Kraken's mgr_module: the one argument is the handle, which is the name
-    code = getattr(cls.__init__, "__code__", None)
-    if code is not None and code.co_argcount == 2 and not code.co_flags & 0x04:
-        return cls(name)  # written for Kraken, on our mgr_module
-    return cls(name, None, None)
-
-
-def _construct_standby(cls: "Any", active: "Any", name: str) -> "Any":
-    if not getattr(cls, "MODULE_OPTIONS", None) and not host_module.current().is_ceph_module:
-        cls.MODULE_OPTIONS = list(active.MODULE_OPTIONS)
-    cls._register_options(name)
-    return cls(name, None)
-
-
-def _call_command(module: "Any", cmd: "Dict[str, Any]", inbuf: "Any") -> "Any":
-    handler = getattr(module, "_handle_command", None)
-    if handler is not None:
-        return event_loop.finish(handler(inbuf, cmd))
-    handler = module.handle_command  # Kraken's mgr_module has this alone, with or without inbuf
-    return event_loop.finish(handler(cmd) if handler.__code__.co_argcount == 2 else handler(inbuf, cmd))
 
 
 def _input(params: "Any") -> "Any":

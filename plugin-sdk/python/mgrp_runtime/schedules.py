@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import inspect
 import threading
 from datetime import datetime, timedelta, timezone as zones
 from typing import Any, Callable, NamedTuple, TypeVar
 
 from .argtypes import signature_of
 from .durations import parse_duration
+from .event_loop import finish_hook
 from .handlers import Handler, description
 from .host import current
 
@@ -26,7 +26,7 @@ class ScheduleRun(NamedTuple):
     trigger: str
     """Either "timer", or "manual" for `ceph module schedule run`."""
     cancelled: threading.Event
-    """Set when the run has timed out or the module is stopping. A long run should check it and return."""
+    """Set when the run has timed out or the module is stopping. A long run should check it and return. A coroutine is cancelled."""
 
 
 def now() -> datetime:
@@ -61,8 +61,6 @@ def cron(expression: str, *, timezone: str | None = None, name: str | None = Non
 
 def _schedule(name: str | None, timeout_s: float | None, **timing: str | None) -> Callable[[_F], _F]:
     def decorate(function: _F) -> _F:
-        if inspect.iscoroutinefunction(function):
-            raise TypeError("the schedule %s is async; use a plain method, which gets its own thread" % function.__qualname__)
         key = name or function.__name__.lstrip("_")
         fields = {"name": key, "desc": description(function), "timeout_s": timeout_s, **timing}
         _Schedule(key, {field: value for field, value in fields.items() if value is not None}).mark(function)
@@ -80,7 +78,9 @@ class _Schedule(Handler):
     def call(self, method: Callable[..., Any], params: dict[str, Any]) -> dict[str, Any]:
         if signature_of(method).parameters:
             previous = None if params.get("previous") is None else _moment(params["previous"])
-            method(ScheduleRun(self.key, _moment(params["due"]), previous, params.get("trigger") or "timer", params["cancelled"]))
+            run = ScheduleRun(self.key, _moment(params["due"]), previous, params.get("trigger") or "timer", params["cancelled"])
+            result = method(run)
         else:
-            method()
+            result = method()
+        finish_hook(result, "a schedule")
         return {}

@@ -13,6 +13,7 @@ class Scope:
     # `host` and `logs` import this module, so it cannot name their types. `host.current()` returns the typed host.
     host: Any = None
     log: Any = None
+    exit_handlers: Optional[list[Callable[[], object]]] = None  # None if all those of the process are the module's.
     loop: Any = None  # Set by `event_loop` for the first coroutine.
     lost_commands: Any = None  # Set only while the runner loads the module.
     load_notes: tuple[str, ...] = ()  # What the loader has noticed, for the declarations.

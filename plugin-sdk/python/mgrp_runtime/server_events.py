@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Iterable
+from typing import Any, AsyncIterable, Iterable
 
 from .replies import encode_objects
 
@@ -46,10 +46,11 @@ class ServerEvent:
 class EventStream:
     """A response with server-sent events. Each item of `events` is a string or a `ServerEvent`, and is sent at once.
 
-    A generator that waits for its next event must also watch `request.cancelled`, as in `while not request.cancelled.wait(5)`.
+    A generator that waits for its next event must also watch `request.cancelled`, as in `while not request.cancelled.wait(5)`. An async
+    generator is cancelled instead.
     """
 
-    def __init__(self, events: Iterable[str | ServerEvent]):
-        if isinstance(events, (str, bytes)) or not hasattr(events, "__iter__"):
+    def __init__(self, events: Iterable[str | ServerEvent] | AsyncIterable[str | ServerEvent]):
+        if isinstance(events, (str, bytes)) or not (hasattr(events, "__iter__") or hasattr(events, "__aiter__")):
             raise TypeError("an EventStream needs an iterable of events, such as a generator, not %s" % type(events).__name__)
         self.events = events

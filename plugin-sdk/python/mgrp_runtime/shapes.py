@@ -12,6 +12,7 @@ from typing import Any, Callable
 
 from .argtypes import Argument, _is_union, _without_alias
 from .findings import Findings
+from .json_values import is_dataclass, plain
 from .tables import Table, Tables
 
 Schema = typing.Dict[str, Any]
@@ -351,11 +352,6 @@ def _has_other_tag(shape: Shape, rival: Shape, value: Any) -> bool:
                for tag, other, item in tags)
 
 
-def is_dataclass(value: Any) -> bool:
-    """Spares a module without dataclasses their import."""
-    return hasattr(value, "__dataclass_fields__")
-
-
 def resolve(annotation: Any, namespace: dict[str, Any], local: dict[str, Any] | None = None) -> Any:
     """One annotation at a time, because another one can name a class that is imported only for type checkers."""
     try:
@@ -437,17 +433,3 @@ def find(shape: Shape, matches: Callable[[Shape], bool]) -> Shape | None:
             return one
         pending.extend(part for part in one.parts() if part not in pending)
     return None
-
-
-def plain(value: Any) -> Any:
-    """Replaces dataclasses and enums, which the JSON encoder does not know."""
-    if isinstance(value, enum.Enum):
-        return value.value
-    if isinstance(value, (list, tuple)):
-        return [plain(item) for item in value]
-    if isinstance(value, dict):
-        return {key: plain(item) for key, item in value.items()}
-    if is_dataclass(value):
-        import dataclasses
-        return {field.name: plain(getattr(value, field.name)) for field in dataclasses.fields(value)}
-    return value

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import atexit
 import builtins
 import ctypes
+import functools
 import importlib
 import io
 import json
@@ -30,6 +32,7 @@ _KILLED, _ABORTED = 137, 134
 
 _libc = ctypes.CDLL(None)
 _import = builtins.__import__
+_register, _unregister = atexit.register, atexit.unregister
 _here = threading.local()
 _tenants: dict[str, Tenant] = {}
 _documents: dict[Any, Any] = {}
@@ -70,6 +73,7 @@ class Tenant(scope.Scope):
         self.write = write
         self.commands: dict[type, dict[str, Any]] = {}
         self.threads: set[int] = set()
+        self.exit_handlers = []
         self.code: Optional[_PrivatePlugin] = None
         self._environment: dict[str, str] = json.loads(environment)
         self._exited = exited
@@ -171,6 +175,26 @@ def _import_privately(name: str, globals: Any = None, locals: Any = None, fromli
     return module if fromlist else sys.modules[private.rsplit(".", name.count("."))[0]]
 
 
+def _exit_handlers_of_caller() -> Optional[list[Any]]:
+    """A handler of a library that all modules share, such as multiprocessing, must not run when one of them stops."""
+    tenant = _tenants.get(str(sys._getframe(2).f_globals.get("__name__")).partition(".")[0])
+    return None if tenant is None else tenant.exit_handlers
+
+
+def _register_at_exit(function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Callable[..., Any]:
+    if (handlers := _exit_handlers_of_caller()) is None:
+        return _register(function, *args, **kwargs)
+    handlers.append(functools.update_wrapper(lambda: function(*args, **kwargs), function, (), ()))
+    return function
+
+
+def _unregister_at_exit(function: Callable[..., Any]) -> None:
+    if (handlers := _exit_handlers_of_caller()) is None:
+        _unregister(function)
+    else:
+        handlers[:] = [handler for handler in handlers if handler.__wrapped__ != function]
+
+
 def end(name: str) -> None:
     if tenant := _tenants.get(name):
         tenant.end()
@@ -195,6 +219,7 @@ def install() -> None:
     for owner, name, value in [
             (threading.Thread, "start", start_for_tenant), (builtins, "__import__", _import_privately),
             (os, "_exit", exit_tenant), (os, "abort", lambda: exit_tenant(_ABORTED)), (sys, "breakpointhook", refuse_breakpoint),
+            (atexit, "register", _register_at_exit), (atexit, "unregister", _unregister_at_exit),
             (sys, "stdout", _Output(1)), (sys, "stderr", _Output(2)), (scope, "current", lambda: _tenant() or nobody),
             *((registry, "COMMANDS", _Commands(registry)) for registry in (commands.CLICommandBase, commands.CLICommand))]:
         setattr(owner, name, value)

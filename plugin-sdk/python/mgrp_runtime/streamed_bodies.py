@@ -6,10 +6,13 @@ import io
 import os
 import stat
 import sys
-from typing import Any
+from typing import Any, Callable
 
 from .server_events import EventStream, ServerEvent
 from .streams import PART_BYTES, OutgoingStream
+
+_PIPE_PROBLEM = ("a route has returned a pipe or socket, which also ends when its writer fails; "
+                 "return a generator that yields its data, and then checks the program's exit status")
 
 
 class StreamedBody:
@@ -30,24 +33,51 @@ class StreamedBody:
 
 
 class _Items(StreamedBody):
+    def __init__(self, source: Any, encode: Callable[[Any], Any]):
+        super().__init__(source)
+        self._encode = encode
+
     def write_to(self, stream: OutgoingStream, first_credit: dict[str, int]) -> None:
         for item in self._source:
             stream.write(self._encode(item))
 
-    def _encode(self, item: Any) -> Any:
-        if isinstance(item, str):
-            return item.encode("utf-8", "replace")
-        if not isinstance(item, (bytes, bytearray, memoryview)):
-            raise TypeError("the items of a streamed response must be bytes or str, not %s" % type(item).__name__)
-        return item
+
+class AsyncItems:
+    """Owns an async iterable, which is sent by a task."""
+
+    file = None
+
+    def __init__(self, source: Any, encode: Callable[[Any], Any]):
+        self._source = source
+        self._encode = encode
+
+    async def write_to(self, stream: OutgoingStream) -> None:
+        import asyncio
+        await stream.wait_for_reader_async()
+        async for item in self._source:
+            await stream.write_async(self._encode(item))
+            await asyncio.sleep(0)  # A generator that never waits would otherwise keep the loop for as long as its client is fast.
+
+    async def close(self) -> None:
+        source, self._source = self._source, None
+        close = getattr(source, "aclose", None) or getattr(source, "close", None)
+        if close is not None and hasattr(result := close(), "__await__"):
+            await result
 
 
-class _Events(_Items):
-    def _encode(self, item: Any) -> bytes:
-        if not isinstance(item, (str, ServerEvent)):
-            raise TypeError("the items of an EventStream must be str or ServerEvent, not %s; to send JSON, yield ServerEvent(value)"
-                            % type(item).__name__)
-        return (ServerEvent(item) if isinstance(item, str) else item).to_wire()
+def _encode_chunk(item: Any) -> Any:
+    if isinstance(item, str):
+        return item.encode("utf-8", "replace")
+    if not isinstance(item, (bytes, bytearray, memoryview)):
+        raise TypeError("the items of a streamed response must be bytes or str, not %s" % type(item).__name__)
+    return item
+
+
+def _encode_event(item: Any) -> bytes:
+    if not isinstance(item, (str, ServerEvent)):
+        raise TypeError("the items of an EventStream must be str or ServerEvent, not %s; to send JSON, yield ServerEvent(value)"
+                        % type(item).__name__)
+    return (ServerEvent(item) if isinstance(item, str) else item).to_wire()
 
 
 class _SizedFile(StreamedBody):
@@ -83,16 +113,24 @@ class _OtherFile(StreamedBody):
             stream.write(data)
 
 
-def open_body(source: Any) -> StreamedBody:
+def open_body(source: Any) -> StreamedBody | AsyncItems:
     if isinstance(source, EventStream):
-        return _Events(source.events)
+        return AsyncItems(source.events, _encode_event) if _is_async(source.events) else _Items(source.events, _encode_event)
+    if isinstance(source, getattr(sys.modules.get("asyncio"), "StreamReader", ())):
+        raise TypeError(_PIPE_PROBLEM)
+    if _is_async(source):
+        return AsyncItems(source, _encode_chunk)
     if not callable(getattr(source, "read", None)):
-        return _Items(source)
+        return _Items(source, _encode_chunk)
     try:
         return _open_file(source)
     except BaseException:
         source.close()
         raise
+
+
+def _is_async(source: Any) -> bool:
+    return hasattr(source, "__aiter__") and not hasattr(source, "__iter__")
 
 
 def _open_file(source: Any) -> StreamedBody:
@@ -112,8 +150,7 @@ def _open_file(source: Any) -> StreamedBody:
     file.flush()
     status = os.fstat(raw.fileno())
     if stat.S_ISFIFO(status.st_mode) or stat.S_ISSOCK(status.st_mode):
-        raise TypeError("a route has returned a pipe or socket, which also ends when its writer fails; "
-                        "return a generator that yields its data, and then checks the program's exit status")
+        raise TypeError(_PIPE_PROBLEM)
     # Devices and the files in /proc have content, but the size 0.
     return _SizedFile(source, status.st_size, modified_ms=status.st_mtime_ns / 1e6) if status.st_size else _OtherFile(source)
 

@@ -8,10 +8,11 @@ import itertools
 import json
 import threading
 from collections import deque
-from typing import Any, Callable
+from typing import Any, Callable, Sequence
 
 from . import frames
 from .errors import HostError, StreamError
+from .event_loop import refuse_on_loop
 
 PART_BYTES = 256 * 1024
 _WINDOW_BYTES = 4 * PART_BYTES
@@ -20,6 +21,34 @@ _READ_BUFFER_BYTES = 64 * 1024
 _SPARE_BUFFERS = 8
 
 SendFrame = Callable[[int, int, bytes, Any], None]
+
+
+class _Changes(threading.Condition):
+    """A condition that a task can also wait for, without a thread."""
+
+    _futures: Sequence[Any] = ()
+
+    def announce(self) -> None:
+        self.notify_all()
+        futures, self._futures = self._futures, ()
+        for future in futures:
+            with contextlib.suppress(RuntimeError):  # The loop is closed.
+                future.get_loop().call_soon_threadsafe(_resolve, future)
+
+    async def until(self, is_ready: Callable[[], object]) -> None:
+        import asyncio
+        while True:
+            with self:
+                if is_ready():
+                    return
+                future = asyncio.get_running_loop().create_future()
+                self._futures = [*(other for other in self._futures if not other.done()), future]
+            await future
+
+
+def _resolve(future: Any) -> None:
+    if not future.done():
+        future.set_result(None)
 
 
 class Streams:
@@ -81,7 +110,7 @@ class IncomingStream(io.RawIOBase):
         self.on_abort: Callable[[], None] = lambda: None
         self._streams = streams
         self._number = number
-        self._changed = threading.Condition()
+        self._changed = _Changes()
         self._parts: deque[bytes | memoryview] = deque()
         self._offset = 0  # In the first part.
         self._has_ended = False
@@ -96,11 +125,29 @@ class IncomingStream(io.RawIOBase):
         return True
 
     def readinto(self, buffer: Any) -> int:
+        refuse_on_loop("reading request.stream", "use 'async for chunk in request.chunks()'")
+        return self._read_into(buffer)
+
+    async def read_part(self) -> bytes:
+        """What has arrived next, for one task. It is empty at the end."""
+        self._open_window()
+        await self._changed.until(self._is_ready)
+        with self._changed:
+            buffer = memoryview(bytearray(len(self._parts[0]) if self._parts else 0))
+        return bytes(buffer[:self._read_into(buffer)])
+
+    def _is_ready(self) -> bool:
+        return bool(self._parts or self._has_ended or self._error)
+
+    def _open_window(self) -> None:
         if not self._has_granted:
             self._has_granted = True
             self._grant(_WINDOW_BYTES)
+
+    def _read_into(self, buffer: Any) -> int:
+        self._open_window()
         with self._changed:
-            while not (self._parts or self._has_ended or self._error):
+            while not self._is_ready():
                 self._changed.wait()
             if self._error is not None:
                 raise StreamError("the request's body is incomplete: " + self._error)
@@ -138,7 +185,7 @@ class IncomingStream(io.RawIOBase):
                 self._streams.incoming.pop(self._number, None)
             elif kind == frames.PART and self._error is None:
                 self._parts.append(data)
-            self._changed.notify_all()
+            self._changed.announce()
 
     def cancel(self, reason: str) -> None:
         if self._fail(reason):
@@ -150,7 +197,7 @@ class IncomingStream(io.RawIOBase):
             if self._error is None and (self._parts or not self._has_ended):
                 self._error = reason
                 self._parts.clear()
-                self._changed.notify_all()
+                self._changed.announce()
             return self._streams.incoming.pop(self._number, None) is not None
 
     def _grant(self, count: int) -> None:
@@ -159,13 +206,13 @@ class IncomingStream(io.RawIOBase):
 
 
 class OutgoingStream:
-    """The body of a response. One thread writes it, and any thread can abort it."""
+    """The body of a response. One thread or task writes it, and any thread can abort it."""
 
     def __init__(self, streams: Streams, number: int, on_over: Callable[[], None]):
         self._streams = streams
         self._number = number
         self._on_over = on_over
-        self._changed = threading.Condition()
+        self._changed = _Changes()
         self._credit = 0
         self._first_credit: dict[str, int] | None = None
         self._over: str | None = None
@@ -177,6 +224,18 @@ class OutgoingStream:
                 self._changed.wait()
         self.check()
         return self._first_credit or {}
+
+    async def wait_for_reader_async(self) -> None:
+        await self._changed.until(lambda: self._first_credit is not None or self._over is not None)
+        self.check()
+
+    async def write_async(self, data: bytes | bytearray | memoryview) -> None:
+        with memoryview(data) as whole, whole.cast("B") as view:
+            for start in range(0, len(view), PART_BYTES):
+                with view[start:start + PART_BYTES] as part:
+                    await self._changed.until(lambda: self._credit >= max(len(part), _MIN_COST) or self._over is not None)
+                    self.write(part)
+        self.check()
 
     def check(self) -> None:
         if self._over is not None:
@@ -207,7 +266,7 @@ class OutgoingStream:
         with self._changed:
             self._credit += head["bytes"]
             self._first_credit = self._first_credit or head
-            self._changed.notify()
+            self._changed.announce()
 
     def _pay(self, cost: int) -> None:
         with self._changed:
@@ -221,7 +280,7 @@ class OutgoingStream:
             if self._over is not None:
                 return False
             self._over = reason
-            self._changed.notify()
+            self._changed.announce()
         self._streams.outgoing.pop(self._number, None)
         self._on_over()
         return True

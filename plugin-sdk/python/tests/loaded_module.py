@@ -10,11 +10,11 @@ from mgr_module import CLICommand, HandleCommandResult
 from mgrp_runtime import host as host_module
 from mgrp_runtime.declarations import Declarations
 from mgrp_runtime.errors import HostError
+from mgrp_runtime.hooks import call_command, construct
 from mgrp_runtime.kept_sockets import KeptSockets
 from mgrp_runtime.loader import Plugin
 from mgrp_runtime.replies import to_reply
 from mgrp_runtime.routes import Response
-from mgrp_runtime.runner import _call_command, _construct
 from mgrp_runtime.wire import decode, encode
 
 
@@ -36,7 +36,7 @@ class LoadedModule:
         cls = plugin.find_class(plugin.load(), None)
         declared = Declarations(cls, host.module)
         host.options.declare(declared.options)
-        self.module = _construct(cls, host.module)
+        self.module = construct(cls, host.module)
         self.declarations = declared.wire(True, "", host.metrics.complete())
         self._handlers = declared.handlers
         host.metrics.start()
@@ -44,7 +44,7 @@ class LoadedModule:
 
     def reply(self, prefix, inbuf="", **arguments):
         """A command's reply as the host gets it."""
-        return _through_json(to_reply(_call_command(self.module, dict(arguments, prefix=prefix), inbuf)))
+        return _through_json(to_reply(call_command(self.module, dict(arguments, prefix=prefix), inbuf)))
 
     def command(self, prefix, inbuf="", **arguments):
         reply = self.reply(prefix, inbuf, **arguments)

@@ -13,6 +13,13 @@ SDK = Path(__file__).resolve().parents[1]
 ROOT = SDK.parents[1]
 TEMPLATES = ROOT / "src" / "MgrPlatform.Cli" / "Scaffold" / "Templates" / "python"
 SAVED_FILE = re.compile(r"\bas\s`[^`]+\.py`:\n\n```python\n(.*?)```", re.S)
+ASYNC_HOOKS = """
+from mgr_module import MgrModule
+class Module(MgrModule):
+    async def serve(self) -> None: ...
+    async def shutdown(self, reason: str = "exit") -> None: ...
+    async def config_notify(self) -> None: ...
+"""
 
 
 def sources() -> Iterator[tuple[str, str]]:
@@ -20,6 +27,7 @@ def sources() -> Iterator[tuple[str, str]]:
     for page in [*sorted(ROOT.glob("docs/start/*.md")), *sorted(ROOT.glob("docs/module-authors/*.md"))]:
         for code in SAVED_FILE.findall(page.read_text(encoding="utf-8")):
             yield page.stem, code
+    yield "async_hooks", ASYNC_HOOKS
     for template in sorted(TEMPLATES.glob("*.py.sbn")):
         yield "template", template.read_text(encoding="utf-8").replace("{{name}}", "hello")
 

@@ -99,7 +99,7 @@ public sealed class StoreMigrationStepTests
 
     [Theory]
     [InlineData("def migrateStore", "no migration step")]
-    [InlineData("async def migrate_store", "must be a plain function")]
+    [InlineData("def migrate_store(self, from_version): yield\n    def unused", "must not be a generator")]
     public async Task A_step_that_cannot_run_does_not_complete_the_migration(string definition, string error)
     {
         await using var test = await StartAsync("python", """ "store_version": 3 """, Finished);
