@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import functools
+import sys
 import threading
 
 from . import event_loop
@@ -33,6 +35,23 @@ def call_command(module: Any, cmd: dict[str, Any], inbuf: Any) -> Any:
         return event_loop.finish(handler(inbuf, cmd))
     handler = module.handle_command  # Kraken's mgr_module has this alone, with or without inbuf.
     return event_loop.finish(handler(cmd) if handler.__code__.co_argcount == 2 else handler(inbuf, cmd))
+
+
+def await_below_ceph_responders(cls: type) -> None:
+    """A module in Ceph's directory has Ceph's `object_format`, whose decorators would take a coroutine for the command's result."""
+    formats = getattr(sys.modules.get("object_format"), "__dict__", None)
+    if formats is None or formats.get("finish") is event_loop.finish:
+        return
+    for wrapper in (member for base in cls.__mro__ for member in vars(base).values() if event_loop.is_async(member)):
+        while (inner := getattr(wrapper, "__wrapped__", None)) is not None:
+            for cell in wrapper.__closure__ or () if getattr(wrapper, "__globals__", None) is formats else ():
+                if cell.cell_contents is inner:
+                    cell.cell_contents = _finishing(inner)
+            wrapper = inner
+
+
+def _finishing(function: Any) -> Any:
+    return functools.wraps(function)(lambda *args, **kwargs: event_loop.finish(function(*args, **kwargs)))
 
 
 def notify_of_config(module: Any) -> None:

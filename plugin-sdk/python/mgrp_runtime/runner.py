@@ -261,6 +261,7 @@ class Runner:
             self._host.metrics.declare_members(cls)
             can_run, reason = declared.can_run()
             ceph_patches.apply(cls)
+            hooks.await_below_ceph_responders(cls)
             databases.prepare(self._host)
             forced = not can_run and self._host.is_ceph_module and not params.get("describe")
             if params.get("standby"):

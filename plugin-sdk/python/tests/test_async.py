@@ -1,9 +1,12 @@
 """Async hooks and handlers, which share one event loop."""
 
 import errno
+import importlib.util
+import json
 import os
 import sys
 import unittest
+from pathlib import Path
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
@@ -117,6 +120,23 @@ class StandbyModule(MgrStandbyModule):
             await asyncio.Event().wait()
         finally:
             self.log.info("stood down")
+'''
+
+RESPONDING = '''
+import errno
+import object_format
+from mgr_module import CLIReadCommand, MgrModule
+
+class Module(MgrModule):
+    @CLIReadCommand("refuse")
+    @object_format.EmptyResponder()
+    async def refuse(self):
+        raise object_format.ErrorResponse("busy", return_value=-errno.EBUSY)
+
+    @CLIReadCommand("show")
+    @object_format.Responder()
+    async def show(self):
+        return {"is_cephs": not hasattr(object_format, "finish")}
 '''
 
 
@@ -317,6 +337,15 @@ class OtherModules(RunnerTest):
             runner.notify("options", {"set": {}})
             runner.call("notify", {"type": "osd_map"})
             self.assertEqual(runner.command("run it", code="self.seen")["stdout"], "['config', 'notify']")
+
+    def test_a_command_is_awaited_below_the_decorators_of_cephs_object_format(self):
+        path = os.path.join(os.environ.get("MGRP_CEPH_ROOTS", "/tmp"), "ceph20/usr/share/ceph/mgr/object_format.py")
+        if not os.path.exists(path) or not importlib.util.find_spec("yaml"):
+            self.skipTest("Ceph 20.2's object_format or PyYAML is not installed")
+        runner = self.start({"module.py": RESPONDING, "object_format.py": Path(path).read_text()})
+
+        self.assertEqual(runner.command("refuse")["retval"], -errno.EBUSY)
+        self.assertEqual(json.loads(runner.command("show", format="json")["stdout"]), {"is_cephs": True})
 
 
 if __name__ == "__main__":
