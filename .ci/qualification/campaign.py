@@ -39,6 +39,7 @@ def scripts(context: Context, unpack: Step) -> list[Step]:
         script('dev-starts', 'dev/starts.sh', 60, [], uses=Uses.MACHINE),
         script('large-store', 'manager/large-store.sh', 20, []),
         *(script(f'many-modules/{host}', 'manager/many_modules.py', 30, [], host, uses=Uses.MACHINE) for host in ('manager', 'sidecar')),
+        *(script(f'many-jobs/{cause}', 'manager/many_jobs.py', 20, [], cause, uses=Uses.MACHINE) for cause in ('time', 'slot')),
         script('openapi', 'manager/openapi.sh', 15, ['dotnet', 'node'], uses=Uses.NETWORK),
         script('dotnet-application', 'manager/application.sh', 15, ['dotnet'], uses=Uses.NETWORK),
         script('nuget-packages', 'manager/nuget-packages.sh', 15, ['dotnet'], uses=Uses.NETWORK),

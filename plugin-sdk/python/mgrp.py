@@ -18,7 +18,7 @@ from mgrp_runtime.command_lines import command_caller, send_line
 from mgrp_runtime.document_types import Df, FsMap, Health, OsdMap, OsdStats, PgSummary
 from mgrp_runtime.durations import parse_duration
 from mgrp_runtime.findings import Finding, Findings, FindingsSection
-from mgrp_runtime.jobs import Job, JobStep, job, list_jobs, start_job
+from mgrp_runtime.jobs import Job, JobStep, get_job, job, list_jobs, start_job
 from mgrp_runtime.listening import listen
 from mgrp_runtime.metrics import Counter, Gauge, Histogram
 from mgrp_runtime.pg_fields import PgStats
@@ -44,6 +44,6 @@ __all__ = [
     "placement_model",
     "PgStats", "pg_stats",
     "call_route", "command_caller", "cron", "every", "listen", "now", "parse_duration", "route", "send_line",
-    "Job", "JobStep", "job", "list_jobs", "start_job",
+    "Job", "JobStep", "get_job", "job", "list_jobs", "start_job",
     "Transaction", "transaction",
 ]

@@ -13,6 +13,7 @@ internal sealed class JobHistory(World world)
     private readonly HashSet<int> _startedObserved = [];
     private readonly HashSet<int> _acknowledged = [];
     private readonly HashSet<int> _purged = [];
+    private readonly HashSet<int> _failed = [];
 
     /// <summary>By version: the jobs whose start had been acknowledged when an upgrade to it was requested.</summary>
     private readonly Dictionary<int, HashSet<int>> _startedBefore = [];
@@ -20,6 +21,10 @@ internal sealed class JobHistory(World world)
     private int _lastSerial;
 
     public List<JobRecord> Unfinished => [.. _committed.Values.Where(static job => !job.IsFinished)];
+
+    /// <summary>Those that an operator can cancel.</summary>
+    public List<JobRecord> UnfinishedOrFailed =>
+        [.. _committed.Values.Where(static job => job is { IsFinished: false } or { Phase: JobRecord.Failed })];
 
     private History History => world.History;
 
@@ -39,6 +44,24 @@ internal sealed class JobHistory(World world)
     }
 
     public void Acknowledged(int serial) => _acknowledged.Add(serial);
+
+    /// <summary>A step on a replaced manager does not count, because it can no longer change the cluster.</summary>
+    public void BeginsStep(SimulatedRunner run, SimulatedStep step)
+    {
+        var others = world.Runners
+            .Where(other => other.Term == run.Term || !(other.Term.WasReplaced || run.Term.WasReplaced))
+            .SelectMany(static other => other.Steps)
+            .ToList();
+        History.Require(!others.Exists(other => other.Job == step.Job), "a job runs two steps at once", step);
+
+        var limit = run.Code.ConcurrencyOf(step.Name);
+        var rivals = others.Count(other => limit is null ? run.Code.ConcurrencyOf(other.Name) is null : other.Name == step.Name);
+        History.Require(rivals < (limit ?? 1), "more steps run at once than the module has declared", step);
+        if (rivals > 0)
+        {
+            History.Count("parallel steps");
+        }
+    }
 
     public bool HasChangedCluster(JobState state) => state.Count <= _realSteps.GetValueOrDefault(state.Serial);
 
@@ -70,6 +93,7 @@ internal sealed class JobHistory(World world)
     {
         if (code.Has(Traits.HasWork) && _startedBefore.Remove(code.Version, out var started))
         {
+            started.ExceptWith(_failed); // The clean-up of a failed job begins when it is cancelled, like a new job.
             var stranded = Unfinished.Find(job => started.Contains(JobState.SerialOf(job)) && !code.Jobs.Contains(job.Name));
             History.Require(stranded is null, "an upgrade takes the code of a job", stranded);
         }
@@ -95,7 +119,9 @@ internal sealed class JobHistory(World world)
         {
             if (Find(serial) is { } job)
             {
-                History.Require(job.Steps >= old.Steps && (job.IsFinished || !old.IsFinished), "a job goes back to an older record", job);
+                var isDismissed = old.Phase == JobRecord.Failed && job.Phase == JobRecord.Cancelling;
+                var isNewer = job.Steps >= old.Steps && (job.IsFinished || !old.IsFinished || isDismissed);
+                History.Require(isNewer, "a job goes back to an older record", job);
             }
             else
             {
@@ -119,6 +145,11 @@ internal sealed class JobHistory(World world)
     {
         var state = JobState.Parse(job.State!.Value);
         History.Require(state.Serial == serial, "a job gets the result of another job", job);
+        if (job.Phase == JobRecord.Failed)
+        {
+            _failed.Add(serial);
+        }
+
         if (job.Observed && _mayBeObserved.Contains(serial))
         {
             _startedObserved.Add(serial);

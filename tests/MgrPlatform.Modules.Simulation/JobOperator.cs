@@ -13,8 +13,8 @@ internal sealed class JobOperator(World world)
 
     public void Act(Term term)
     {
-        var unfinished = Jobs.Unfinished;
-        var id = unfinished.Count > 0 ? world.AnyOf(unfinished).Id : "none";
+        var jobs = Jobs.UnfinishedOrFailed;
+        var id = jobs.Count > 0 ? world.AnyOf(jobs).Id : "none";
         _ = world.Random.Next(20) switch
         {
             0 => ChangeAsync(term, "pause", id),
@@ -23,6 +23,7 @@ internal sealed class JobOperator(World world)
             4 or 5 => SetModeAsync(term, ModuleModes.Observe),
             6 or 7 or 8 or 9 => SetModeAsync(term, ModuleModes.Act),
             10 => world.Operator.PurgeAsync(Module),
+            11 or 12 => Task.WhenAll(Enumerable.Range(0, 4).Select(key => StartAsync(term, world.Wanted[Module].Jobs[^1], $"{key}"))),
             _ => StartAsync(term, world.AnyOf(world.Wanted[Module].Jobs), $"{world.Random.Next(2)}"),
         };
     }
@@ -35,6 +36,8 @@ internal sealed class JobOperator(World world)
             world.History.Count("restarts of a job during its step");
         }
     }
+
+    public Task CancelAsync(Term term, JobRecord job) => ChangeAsync(term, "cancel", job.Id);
 
     public async Task CheckCompletionAsync()
     {

@@ -113,7 +113,7 @@ internal sealed class Operator(World world)
             return;
         }
 
-        var isInStep = world.Runners.Exists(static run => run.IsInStep);
+        var isInStep = world.Runners.Exists(static run => run.Steps.Count > 0);
         Disable(module);
         if ((await SendAsync(new Order.Purge(module))).IsSuccess && module == JobOperator.Module)
         {

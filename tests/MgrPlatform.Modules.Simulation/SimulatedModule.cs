@@ -46,6 +46,10 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
 
             Bank?.Check();
         }
+        else if (method == "job_cancelled")
+        {
+            _work.Cancel(parameters.GetProperty("step_id").GetInt64());
+        }
     }
 
     public void CheckKill(string reason)
@@ -145,10 +149,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
                 await StartAsync();
                 break;
             case "job":
-                run.IsInStep = true;
-                var step = await _work.RunStepAsync(parameters);
-                run.IsInStep = false;
-                return step;
+                return await _work.RunStepAsync(parameters);
             case "command" when parameters.GetProperty("cmd").TryGetProperty("job", out _):
                 await _work.StartJobAsync(parameters.GetProperty("cmd"));
                 return new { retval = 0, stdout = "", stderr = "" };
@@ -216,7 +217,7 @@ internal sealed class SimulatedModule(World world, SimulatedRunner run)
             new { cmd = $"{Code.Name} peek", desc = "", perm = "r" },
             new { cmd = $"{Code.Name} start name=job,type=CephString name=key,type=CephString", desc = "", perm = "rw" },
         },
-        jobs = Code.Jobs.Select(static name => new { name }),
+        jobs = Code.Jobs.Select(name => new { name, concurrency = Code.ConcurrencyOf(name) }),
         schedules = Code.Has(Traits.HasWork) ? new[] { new { name = "count", every = $"{SimulatedWork.ScheduleSeconds}s" } }
             : Code.Has(Traits.RaisesAlarm) ? [new { name = Code.Daily, every = "1d" }]
             : [],

@@ -52,7 +52,8 @@ internal sealed class SimulatedRunner : IRunner
     /// <summary>Its migration step has returned, which the host may or may not have recorded yet.</summary>
     public bool HasMigrated { get; set; }
 
-    public bool IsInStep { get; set; }
+    /// <summary>The steps and clean-ups that it is running.</summary>
+    public List<SimulatedStep> Steps { get; } = [];
 
     public TimeSpan? StartedAt { get; set; }
 

@@ -16,6 +16,14 @@ public sealed class Job
         _states = states;
     }
 
+    /// <summary>Null in a job that was listed.</summary>
+    internal Action<double?, string?>? Report { get; init; }
+
+    /// <summary>
+    /// Cancelled when an operator cancels the job during the step. The step can then return or throw, and the clean-up follows.
+    /// </summary>
+    public CancellationToken Cancelled { get; internal init; }
+
     /// <summary>The declared name.</summary>
     public string Name => Replies.Text(_json, "name") ?? "";
 
@@ -25,16 +33,16 @@ public sealed class Job
     /// <summary>The text that operators see.</summary>
     public string Title => Replies.Text(_json, "title") ?? "";
 
-    /// <summary>One of running, blocked, failing, paused, cancelling, done and cancelled.</summary>
+    /// <summary>One of running, blocked, failing, paused, cancelling, done, failed and cancelled.</summary>
     public string Status => Replies.Text(_json, "status") ?? "";
 
-    /// <summary>The message of the last step that returned.</summary>
+    /// <summary>The message that a step has last reported or returned.</summary>
     public string Message => Replies.Text(_json, "message") ?? "";
 
-    /// <summary>Why the last step failed. Empty if it did not.</summary>
+    /// <summary>Why the job or its last step has failed. Otherwise it is empty.</summary>
     public string Error => Replies.Text(_json, "error") ?? "";
 
-    /// <summary>True if it is done or cancelled.</summary>
+    /// <summary>True if it is done, failed or cancelled.</summary>
     public bool IsFinished => Replies.Member(_json, "finished")?.ValueKind == JsonValueKind.True;
 
     /// <summary>From 0 to 1, or null if no step has reported it.</summary>
@@ -53,4 +61,15 @@ public sealed class Job
     public T GetState<T>() => Replies.Member(_json, "state") is { } state
         ? _states.Read<T>(state.GetRawText())!
         : throw new JsonException($"the job '{Name}' has no state");
+
+    /// <summary>Shows how far the running step is. It neither waits nor writes to the store.</summary>
+    /// <param name="progress">From 0 to 1. Null keeps the progress.</param>
+    /// <param name="message">One line for operators. Null keeps the message.</param>
+    /// <exception cref="InvalidOperationException">This is not the job that a step or a clean-up was called with.</exception>
+    public void ReportProgress(double? progress, string? message = null)
+    {
+        var report = Report
+            ?? throw new InvalidOperationException("only a step or a clean-up can report progress, with the Job that it was called with");
+        report(progress, message);
+    }
 }

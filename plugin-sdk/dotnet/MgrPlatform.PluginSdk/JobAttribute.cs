@@ -16,4 +16,7 @@ public sealed class JobAttribute : Attribute
 
     /// <summary>The name of a method to call when an operator cancels the job. It can take the same parameters as the step.</summary>
     public string? Cleanup { get; init; }
+
+    /// <summary>How many jobs of this name can be in a step at once, up to 32. Those without it take turns with each other.</summary>
+    public int Concurrency { get; init; }
 }

@@ -48,6 +48,12 @@ public sealed class JobStep
     /// <returns>The step's result.</returns>
     public static JobStep Done(string message = "", object? state = null) => new("done", message, state, null, null);
 
+    /// <summary>The job cannot succeed. It is not retried, and its clean-up runs only if an operator cancels it.</summary>
+    /// <param name="reason">One line for operators.</param>
+    /// <param name="state">The new state, stored as JSON of up to 48 KiB. Null keeps the state.</param>
+    /// <returns>The step's result.</returns>
+    public static JobStep Failed(string reason, object? state = null) => new("failed", reason, state, null, null);
+
     internal JsonObject ToJson(StoredJson states)
     {
         var json = _json.DeepClone().AsObject();

@@ -16,6 +16,8 @@ public sealed class ModuleJobs
         _states = states;
     }
 
+    internal JobCancellations Cancellations { get; } = new();
+
     /// <summary>Starts a job. It replaces a finished one with the same name and key.</summary>
     /// <param name="name">The declared name.</param>
     /// <param name="key">Distinguishes jobs with the same name, for example by a host name. It can be null.</param>
@@ -33,9 +35,27 @@ public sealed class ModuleJobs
     /// <summary>Lists the module's jobs, including the recently finished ones.</summary>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>The jobs, oldest first.</returns>
-    public async Task<IReadOnlyList<Job>> ListAsync(CancellationToken cancellationToken)
+    public Task<IReadOnlyList<Job>> ListAsync(CancellationToken cancellationToken) => ReadAsync([], cancellationToken);
+
+    /// <summary>Reads one of the module's jobs with its latest progress. It is cheap enough to poll.</summary>
+    /// <param name="name">The declared name.</param>
+    /// <param name="key">The key with which the job was started, or null.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The job, or null if there is none.</returns>
+    public async Task<Job?> GetAsync(string name, string? key, CancellationToken cancellationToken)
     {
-        var result = await _channel.CallAsync("list_jobs", [], cancellationToken).ConfigureAwait(false);
+        ArgumentNullException.ThrowIfNull(name);
+        var jobs = await ReadAsync(new JsonObject { ["name"] = name, ["key"] = key }, cancellationToken).ConfigureAwait(false);
+        return jobs is [var job] ? job : null;
+    }
+
+    internal void ReportProgress(long step, double? progress, string? message) => _channel.Notify(
+        "job_progress",
+        new JsonObject { ["step_id"] = step, ["progress"] = double.IsFinite(progress ?? 0) ? progress : null, ["message"] = message });
+
+    private async Task<IReadOnlyList<Job>> ReadAsync(JsonObject only, CancellationToken cancellationToken)
+    {
+        var result = await _channel.CallAsync("list_jobs", only, cancellationToken).ConfigureAwait(false);
         return [.. result.GetProperty("jobs").EnumerateArray().Select(job => new Job(job, _states))];
     }
 }

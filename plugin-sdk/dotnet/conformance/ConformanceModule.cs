@@ -305,6 +305,19 @@ public sealed class ConformanceModule : MgrModule
         _ => throw new InvalidOperationException("job broke"),
     };
 
+    [Job(Concurrency = 2)]
+    public async Task<JobStep> CopyAsync(Job job, CancellationToken cancellationToken)
+    {
+        if (job.Key == "slow")
+        {
+            job.ReportProgress(0.5, "copying");
+            await Task.Delay(Timeout.Infinite, job.Cancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return JobStep.Next(message: "gave up");
+        }
+
+        return JobStep.Failed((await Host.Jobs.GetAsync("copy", "slow", cancellationToken))?.Message ?? "alone");
+    }
+
     public async Task UndoWalkAsync(Job job, CancellationToken cancellationToken) =>
         await Host.SendCommandAsync(CephTarget.Mon, new JsonObject { ["prefix"] = "undo", ["key"] = job.Key }, cancellationToken);
 

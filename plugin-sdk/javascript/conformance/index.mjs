@@ -47,6 +47,17 @@ export default defineModule({
       },
       cleanup: (mgr, { key }) => mgr.sendCommand({ prefix: 'undo', key }),
     },
+    copy: {
+      concurrency: 2,
+      async step(mgr, job) {
+        if (job.key === 'slow') {
+          job.reportProgress(0.5, 'copying');
+          await new Promise((resolve) => { job.cancelSignal.addEventListener('abort', resolve); });
+          return JobStep.next({ message: 'gave up' });
+        }
+        return JobStep.failed((await mgr.jobs.get('copy', 'slow'))?.message ?? 'alone');
+      },
+    },
   },
 
   metrics: {

@@ -2,7 +2,7 @@
 
 const { CommandError, HostError } = require('./errors.js');
 
-const FIELDS = ['desc', 'step', 'cleanup'];
+const FIELDS = ['desc', 'step', 'cleanup', 'concurrency'];
 
 /** @typedef {{state?: unknown, progress?: number, message?: string, afterSeconds?: number}} StepOptions */
 
@@ -44,6 +44,11 @@ class JobStep {
   static done(message = '', options = {}) {
     return new JobStep('done', { ...options, message });
   }
+
+  /** @param {string} reason @param {StepOptions} options */
+  static failed(reason, options = {}) {
+    return new JobStep('failed', { ...options, message: reason });
+  }
 }
 
 /** @param {Record<string, any>} sent */
@@ -65,22 +70,52 @@ function declareJobs(jobs, handlerOf) {
     refuseUnknown(job ?? {}, FIELDS, what);
     const step = handlerOf(job?.step, `the step of ${what}`);
     const cleanup = job.cleanup === undefined ? undefined : handlerOf(job.cleanup, `the clean-up of ${what}`);
-    declared.set(name, { step, cleanup, declaration: { name, desc: job.desc ?? '' } });
+    declared.set(name, { step, cleanup, declaration: { name, desc: job.desc ?? '', concurrency: job.concurrency } });
   }
   return declared;
 }
 
-/**
- * Handles a `job` request. The manager validates the result.
- * @param {{step: Function, cleanup?: Function}} declared
- * @param {{job: Record<string, any>, cleanup: boolean}} params
- * @param {unknown} mgr
- * @param {AbortSignal} signal
- */
-async function callJob(declared, params, mgr, signal) {
-  const handler = params.cleanup ? declared.cleanup : declared.step;
-  const result = await handler?.(mgr, jobOf(params.job), signal);
-  return result instanceof JobStep ? result : {};
+/** The steps and clean-ups that are running. */
+class JobSteps {
+  #notify;
+  /** @type {Map<number, AbortController>} */
+  #cancellations = new Map();
+
+  /** @param {(method: string, params: object) => void} notify */
+  constructor(notify) {
+    this.#notify = notify;
+  }
+
+  /**
+   * Handles a `job` request. The manager validates the result.
+   * @param {{step: Function, cleanup?: Function}} declared
+   * @param {{job: Record<string, any>, cleanup: boolean, step_id: number}} params
+   * @param {unknown} mgr
+   * @param {AbortSignal} signal
+   */
+  async call(declared, params, mgr, signal) {
+    const { step_id: id } = params;
+    const cancellation = new AbortController();
+    /** @param {number} [progress] @param {string} [message] */
+    const reportProgress = (progress, message) => this.#notify('job_progress', { step_id: id, progress, message });
+    // These are not enumerable, so that a copy of the job is plain data.
+    const job = Object.defineProperties(jobOf(params.job), {
+      cancelSignal: { value: cancellation.signal }, reportProgress: { value: reportProgress },
+    });
+    const handler = params.cleanup ? declared.cleanup : declared.step;
+    this.#cancellations.set(id, cancellation);
+    try {
+      const result = await handler?.(mgr, job, signal);
+      return result instanceof JobStep ? result : {};
+    } finally {
+      this.#cancellations.delete(id);
+    }
+  }
+
+  /** Handles `job_cancelled`. @param {{step_id: number}} params */
+  cancel(params) {
+    this.#cancellations.get(params.step_id)?.abort();
+  }
 }
 
 /**
@@ -100,7 +135,9 @@ function jobCalls(call) {
       }
     },
     list: async () => (await call('list_jobs', {})).jobs.map(jobOf),
+    /** @param {string} name @param {string} [key] */
+    get: async (name, key) => (await call('list_jobs', { name, key })).jobs.map(jobOf)[0] ?? null,
   });
 }
 
-module.exports = { JobStep, callJob, declareJobs, jobCalls };
+module.exports = { JobStep, JobSteps, declareJobs, jobCalls };

@@ -6,7 +6,7 @@ const { KNOWN } = require('./define.js');
 const { Documents } = require('./documents.js');
 const { CommandError, RpcError, moduleFault, sentence, summary, traceback } = require('./errors.js');
 const { currentFlow, noteCall, runInFlow } = require('./flow.js');
-const { callJob, declareJobs } = require('./jobs.js');
+const { JobSteps, declareJobs } = require('./jobs.js');
 const { loadDefinition, placeOf, sourceAt } = require('./load.js');
 const { ModuleLog } = require('./log.js');
 const { reportLostCommands } = require('./lost-commands.js');
@@ -48,6 +48,7 @@ class Runner {
   #commands = new Map();
   #schedules = new Map();
   #jobs = new Map();
+  #jobSteps = new JobSteps((method, params) => this.#host.notify(method, params));
   #routes = new Map();
   #routeSurroundings;
   #RouteCall; // Loaded with the first request.
@@ -107,6 +108,8 @@ class Runner {
       this.#clock = () => params.now_ms;
     } else if (method === 'cancel') {
       this.#running.get(params.id)?.abort();
+    } else if (method === 'job_cancelled') {
+      this.#jobSteps.cancel(params);
     }
   }
 
@@ -296,7 +299,7 @@ class Runner {
     if (job === undefined) {
       throw new RpcError(-32000, `this module has no job "${params.job.name}"`, { errno: -2 });
     }
-    return this.#inModule(() => callJob(job, params, this.#mgrFor({ trigger: 'job' }), signal));
+    return this.#inModule(() => this.#jobSteps.call(job, params, this.#mgrFor({ trigger: 'job', job: params.job.id }), signal));
   }
 
   async #route(params, id) {

@@ -8,7 +8,7 @@ from typing import Annotated, Any, BinaryIO, Iterator, List, Optional, Union
 from mgr_module import CLICommand, CLIReadCommand, HandleCommandResult, MgrModule, NotifyType, Option, OSDMap
 import mgrp
 from mgrp import Column, Counter, Gauge, Histogram, Request, Response, ScheduleRun, Table, call_route, cron, every, route
-from mgrp import Argument, Job, JobStep, job, list_jobs, now, start_job
+from mgrp import Argument, Job, JobStep, get_job, job, list_jobs, now, start_job
 
 from .placement_report import placement_report
 
@@ -267,6 +267,15 @@ class Module(MgrModule):
         if job.state["left"] == 2:
             return JobStep.next(state={"left": 1}, progress=0.5, message=job.key, after_s=30)
         return JobStep.blocked("stuck") if job.state["left"] else JobStep.done("arrived")
+
+    @job(concurrency=2)
+    def copy(self, job: Job) -> JobStep:
+        if job.key == "slow":
+            job.report_progress(0.5, "copying")
+            job.cancelled.wait()
+            return JobStep.next(message="gave up")
+        other = get_job("copy", "slow")
+        return JobStep.failed(other.message if other else "alone")
 
     def undo_walk(self, job: Job) -> None:
         self.mon_command({"prefix": "undo", "key": job.key})

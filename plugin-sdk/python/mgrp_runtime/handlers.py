@@ -18,6 +18,7 @@ class Handler:
     """One schedule, job or route. `key` identifies it among those of its `kind`, which is the name of the host's request."""
 
     kind = ""
+    concurrency = 1
 
     def __init__(self, key: str, declaration: dict[str, Any]):
         self.key = key
@@ -72,6 +73,9 @@ class Handlers:
 
     def has(self, kind: str, key: str) -> bool:
         return (kind, key) in self._found
+
+    def concurrency(self, kind: str, key: str) -> int:
+        return self._found[kind, key][0].concurrency
 
     def call(self, module: Any, kind: str, key: str, params: dict[str, Any]) -> dict[str, Any]:
         if not self.has(kind, key):

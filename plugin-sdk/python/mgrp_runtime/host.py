@@ -387,8 +387,11 @@ class Host:
     def start_job(self, job: "Mapping[str, Any]") -> None:
         self._channel.request("start_job", job)
 
-    def list_jobs(self) -> "Any":
-        return self._channel.request("list_jobs", {})["jobs"]
+    def list_jobs(self, only: "Mapping[str, Any]") -> "Any":
+        return self._channel.request("list_jobs", only)["jobs"]
+
+    def report_job_progress(self, report: "Mapping[str, Any]") -> None:
+        self._channel.notify("job_progress", report)
 
     def call_route(self, call: "Mapping[str, Any]") -> "Dict[str, Any]":
         event_loop.refuse_on_loop("call_route")  # As in `remote`.

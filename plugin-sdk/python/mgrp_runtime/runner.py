@@ -17,6 +17,7 @@ from .cancellation import Cancellation
 from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure, describe
 from .handlers import Handlers
+from .job_steps import JobSteps
 from .loader import Plugin, trimmed_traceback
 from .profile_requests import ProfileRequests
 from .replies import deliberate_error, failed_reply, refused_reply, to_reply
@@ -54,6 +55,7 @@ class Runner:
         self._handlers = Handlers(object)
         self._schedules = ScheduleRuns()
         self._profiles = ProfileRequests(self.connection)
+        self._job_steps = JobSteps()
         self._serves = False
         self._serving = Serving()
         self._scope = scope.Scope()
@@ -73,7 +75,7 @@ class Runner:
             "notify": self._on_notify,
             "remote": self._on_remote,
             "schedule": lambda number, params: self._on_work("schedule", params["name"], number, params),
-            "job": lambda number, params: self._on_work("job", params["job"]["name"], number, params),
+            "job": lambda number, params: self._on_work("job", params["job"]["name"], number, self._job_steps.begin(params)),
             "route": self._on_route,
             "describe_routes": self._on_describe_routes,
             "initialize": self._on_initialize,
@@ -120,7 +122,8 @@ class Runner:
         if params is None:
             params = {}
         if number is None:
-            handler = {"options": self._on_options, "store": self._on_store, "cancel": self._on_cancel, "clock": self._on_clock}.get(method)
+            handler = {"options": self._on_options, "store": self._on_store, "cancel": self._on_cancel, "clock": self._on_clock,
+                       "job_cancelled": self._job_steps.cancel}.get(method)
             if handler is not None and isinstance(params, dict):
                 try:
                     handler(params)
@@ -358,7 +361,7 @@ class Runner:
             self.connection.fail(number, "the module has no %s '%s'" % (kind, name), data={"errno": -errno.ENOENT})
             return
         job = self._schedules.job(number, lambda cancelled: self._handle(kind, name, dict(params, cancelled=cancelled)))
-        self._work(self._schedules.workers("%s %s" % (kind, name)), number, job)
+        self._work(self._schedules.workers("%s %s" % (kind, name), self._handlers.concurrency(kind, name)), number, job)
 
     def _on_route(self, number: int, params: "Any") -> None:
         if self._routes is None:

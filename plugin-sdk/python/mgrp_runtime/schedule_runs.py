@@ -20,9 +20,9 @@ class ScheduleRuns:
         self._workers: dict[str, Workers] = {}
         self._cancelled: dict[int, threading.Event] = {}
 
-    def workers(self, name: str) -> Workers:
+    def workers(self, name: str, limit: int) -> Workers:
         if name not in self._workers:
-            self._workers[name] = Workers("mgr.schedule")
+            self._workers[name] = Workers("mgr.schedule", limit)
         return self._workers[name]
 
     def job(self, request: int, run: Callable[[threading.Event], Any]) -> Callable[[], Any]:

@@ -25,6 +25,7 @@ internal static class HostScripts
         ("a command for a job arrives during a purge", JobDuringPurgeAsync),
         ("an observed job is resumed and cancelled in act mode", s => ObservedJobAsync(s, isInStep: false)),
         ("an observed job is in a step when its module is switched to act mode", s => ObservedJobAsync(s, isInStep: true)),
+        ("a switch to act mode waits for all parallel steps of observed jobs", ParallelObservedStepsAsync),
     ];
 
     private static async Task PreviousPackageAsync(Script s)
@@ -250,6 +251,32 @@ internal static class HostScripts
 
         Task<CommandResult> Send(string prefix, string name, string value) =>
             s.Call(new JsonObject { ["prefix"] = prefix, ["module"] = JobOperator.Module, [name] = value });
+    }
+
+    private static async Task ParallelObservedStepsAsync(Script s)
+    {
+        var code = s.Version(change: static code => code with
+        {
+            Name = JobOperator.Module, Traits = Traits.Package | Traits.HasWork, Jobs = ["new"], Concurrency = 2, Option = null,
+        });
+        await s.SucceedAsync(new Order.Upgrade(code) { IsFirst = true });
+        await s.ReplyAsync(SetMode("observe"), errno: 0);
+        List<Breakpoints.Breakpoint> steps = [];
+        foreach (var key in (string[])["0", "1"])
+        {
+            steps.Add(s.Hold($@"{code.Name} \d+ job"));
+            await s.ReplyAsync(s.Call(new JsonObject { ["prefix"] = $"{code.Name} start", ["job"] = "new", ["key"] = key }), errno: 0);
+            await s.ReachAsync(steps[^1]);
+        }
+
+        var act = SetMode("act");
+        await s.ReleaseLaterAsync(steps[1]);
+        await s.ReleaseLaterAsync(steps[0]);
+        await s.ReplyAsync(act, errno: 0);
+        await s.UntilAsync(() => s.World.History.Jobs.Unfinished.Count(static job => job.Phase == "paused") == 2, "two paused jobs");
+
+        Task<CommandResult> SetMode(string mode) =>
+            s.Call(new JsonObject { ["prefix"] = "module mode", ["module"] = code.Name, ["mode"] = mode });
     }
 
     private static Code Worker(Script s, string job) => s.Version(

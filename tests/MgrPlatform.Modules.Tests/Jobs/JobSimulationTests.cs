@@ -19,6 +19,8 @@ public sealed class JobSimulationTests
     {
         private const string LastMessage = "xxx";
 
+        private static readonly Dictionary<string, int> Concurrency = new() { ["parallel"] = 3 };
+
         private readonly Dictionary<string, JobRecord> _stored = [];
         private readonly List<JobEffect> _pending = [];
         private readonly HashSet<long> _cleanedUp = [];
@@ -29,6 +31,13 @@ public sealed class JobSimulationTests
 
         public void Run()
         {
+            // Without these, the few IDs would never fill the list of finished jobs.
+            var epoch = DateTimeOffset.UnixEpoch;
+            for (var key = 1; key <= JobMachine.MaxFinished; key++)
+            {
+                _stored[$"old/{key}"] = new JobRecord(1, "old", $"{key}", "", epoch, epoch, epoch, JobRecord.Done, null, key);
+            }
+
             for (var turn = 0; turn < 2000; turn++)
             {
                 if (IsFault(200))
@@ -41,17 +50,21 @@ public sealed class JobSimulationTests
             }
 
             _hasFaults = false;
-            foreach (var id in _stored.Keys)
+            foreach (var id in _stored.Keys.Where(id => _stored[id].Name != "old").ToList())
             {
                 Step(new JobInput.Requested(new JobRequest.Resume(id)));
             }
 
-            for (var turn = 0; turn < 600; turn++)
+            for (var turn = 0; turn < 1200; turn++)
             {
                 Step(CompleteOne());
             }
 
-            Assert.Equal((true, 0, JobMachine.MaxFinished), (_machine.IsSettled, _openRequests, _stored.Count));
+            Assert.Equal((true, 0), (_machine.IsSettled, _openRequests));
+
+            // A failed job can have replaced one of the others, which had the same ID.
+            var failed = _stored.Values.Count(static job => job.Phase == JobRecord.Failed);
+            Assert.InRange(_stored.Count - failed, JobMachine.MaxFinished - failed, JobMachine.MaxFinished);
             Assert.All(_stored.Values, static job => Assert.True(job.IsFinished));
         }
 
@@ -59,13 +72,13 @@ public sealed class JobSimulationTests
 
         private JobRequest RandomRequest()
         {
-            var key = $"{random.Next(30)}";
+            var (name, key) = (random.Next(2) == 0 ? "serial" : "parallel", $"{random.Next(15)}");
             return random.Next(6) switch
             {
-                0 => new JobRequest.Pause($"j/{key}"),
-                1 => new JobRequest.Resume($"j/{key}"),
-                2 => new JobRequest.Cancel($"j/{key}", SkipsCleanup: IsFault(2)),
-                _ => new JobRequest.Start("j", key, "", null),
+                0 => new JobRequest.Pause($"{name}/{key}"),
+                1 => new JobRequest.Resume($"{name}/{key}"),
+                2 => new JobRequest.Cancel($"{name}/{key}", SkipsCleanup: IsFault(2)),
+                _ => new JobRequest.Start(name, key, "", null),
             };
         }
 
@@ -80,7 +93,7 @@ public sealed class JobSimulationTests
             _pending.Remove(effect);
             if (effect is JobEffect.Call call)
             {
-                return new JobInput.CallEnded(IsFault(10) ? null : Call(call.Job));
+                return new JobInput.CallEnded(call.Job.Id, IsFault(10) ? null : Call(call.Job));
             }
 
             // The request or its response can be lost.
@@ -92,7 +105,7 @@ public sealed class JobSimulationTests
         {
             if (IsFault(10))
             {
-                return new JobStep(JobStep.Failed, "broke");
+                return new JobStep(job.Phase != JobRecord.Cancelling && IsFault(3) ? JobStep.Failed : JobStep.Error, "broke");
             }
 
             if (job.Phase != JobRecord.Cancelling)
@@ -109,7 +122,9 @@ public sealed class JobSimulationTests
             if (effect is JobEffect.Save { Job: var job })
             {
                 var before = _stored.GetValueOrDefault(job.Id);
-                Assert.True(before is null || before.IsFinished == (job.Number > before.Number), "only a finished job is replaced");
+                var isDismissed = before?.Phase == JobRecord.Failed && job.Phase is JobRecord.Cancelling or JobRecord.Cancelled;
+                Assert.True(
+                    before is null || isDismissed || before.IsFinished == (job.Number > before.Number), "only a finished job is replaced");
                 Assert.True(job.Phase != JobRecord.Running || job.Message.Length <= job.Steps, "a job got the result of another");
                 Assert.True(job is not { Phase: JobRecord.Cancelled, Message: "" } || _cleanedUp.Contains(job.Number));
                 Assert.True(before?.Phase != JobRecord.Cancelling || job.Phase is JobRecord.Cancelling or JobRecord.Cancelled);
@@ -121,23 +136,28 @@ public sealed class JobSimulationTests
                 Assert.True(_stored.Remove(remove.Job.Id, out var removed) && removed.IsFinished);
             }
 
-            Assert.InRange(_stored.Values.Count(static stored => !stored.IsFinished), 0, JobRules.MaxUnfinished);
             return effect is JobEffect.Load ? new JobInput.Loaded([.. _stored.Values]) : new JobInput.StoreSucceeded();
         }
 
         private void Step(JobInput input)
         {
             _clock += TimeSpan.FromSeconds(random.Next(5));
-            var context = new JobContext(DateTimeOffset.UnixEpoch + _clock, _clock, CanRun: !IsFault(10));
+            var context = new JobContext(DateTimeOffset.UnixEpoch + _clock, _clock, CanRun: !IsFault(10), Concurrency);
             List<JobEffect> effects = [];
             _machine.Step(input, context, effects);
 
             _openRequests += (input is JobInput.Requested ? 1 : 0) - effects.RemoveAll(static effect => effect is JobEffect.Reply);
-            foreach (var effect in effects)
+            foreach (var effect in effects.Where(static effect => effect is not JobEffect.NotifyCancelled))
             {
-                Assert.DoesNotContain(_pending, other => other is JobEffect.Call == effect is JobEffect.Call);
-                if (effect is JobEffect.Call { Job: var job })
+                if (effect is not JobEffect.Call { Job: var job })
                 {
+                    Assert.All(_pending, static other => Assert.IsType<JobEffect.Call>(other));
+                }
+                else
+                {
+                    var others = _pending.OfType<JobEffect.Call>().Where(other => other.Job.Name == job.Name).ToList();
+                    Assert.DoesNotContain(others, other => other.Job.Id == job.Id);
+                    Assert.InRange(others.Count, 0, Concurrency.GetValueOrDefault(job.Name, 1) - 1);
                     Assert.Same(_stored[job.Id], job);
                     Assert.True(context.CanRun && job.IsActive && job.NextStep <= context.Now);
                 }

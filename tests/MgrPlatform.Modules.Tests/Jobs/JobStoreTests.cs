@@ -8,21 +8,14 @@ using MgrPlatform.TestKit.Backend;
 
 namespace MgrPlatform.Modules.Tests.Jobs;
 
-/// <summary>Do not regenerate the sample: clusters have records in this format.</summary>
+/// <summary>Do not regenerate the samples: clusters have records in these formats.</summary>
 public sealed class JobStoreTests
 {
     private const string Latest = "mgr/.jobs/m/drain/node-1/12";
 
     private readonly MemoryBackend _backend = new() { ActiveEpoch = 20 };
 
-    public JobStoreTests()
-    {
-        var sample = File.ReadAllText(RepositoryFolder.File("tests/assets/jobs/format-1.json"));
-        foreach (var (key, value) in JsonSerializer.Deserialize<Dictionary<string, string>>(sample)!)
-        {
-            _backend.SetStore([key], value);
-        }
-    }
+    public JobStoreTests() => AddSample("format-1.json");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -33,6 +26,18 @@ public sealed class JobStoreTests
 
         Assert.Equal([_backend.Store[Latest], _backend.Store["mgr/.jobs/m/drain/12"]], jobs.Select(JobStore.Records.Encode));
         Assert.Equal(1200, new JobStatus("m", jobs[0]).RemainingSeconds);
+    }
+
+    [Fact]
+    public async Task Format_2_is_a_failed_job_and_is_encoded_to_the_same_bytes()
+    {
+        AddSample("format-2.json");
+
+        var job = (await new JobStore(_backend, "m").LoadAsync(Token))[^1];
+
+        Assert.Equal(_backend.Store["mgr/.jobs/m/export/vm-1/12"], JobStore.Records.Encode(job));
+        var status = new JobStatus("m", job);
+        Assert.Equal(("failed", "the image was deleted", true), (status.Status, status.Note, job.IsFinished));
     }
 
     [Fact]
@@ -84,7 +89,7 @@ public sealed class JobStoreTests
     }
 
     [Theory]
-    [InlineData("\"format\":1", "\"format\":2")]
+    [InlineData("\"format\":1", "\"format\":3")]
     [InlineData("running", "walking")]
     [InlineData("\"node-1\"", "\"node-2\"")]
     [InlineData("0.5", "7")]
@@ -96,6 +101,15 @@ public sealed class JobStoreTests
 
         Assert.Equal("drain", Assert.Single(await store.LoadAsync(Token)).Id);
         Assert.False(store.HasUnknownJobs);
+    }
+
+    private void AddSample(string name)
+    {
+        var sample = File.ReadAllText(RepositoryFolder.File($"tests/assets/jobs/{name}"));
+        foreach (var (key, value) in JsonSerializer.Deserialize<Dictionary<string, string>>(sample)!)
+        {
+            _backend.SetStore([key], value);
+        }
     }
 
     private sealed class WatchedStore(MemoryBackend backend, Action afterWrite) : IClusterStore

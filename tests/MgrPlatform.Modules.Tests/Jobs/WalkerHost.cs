@@ -15,9 +15,10 @@ internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
         """{"name": "walker", "language": "python", "capabilities": {"commands": ["health mute"], "store": ["*"]}}""";
 
     private const string Source = """
+        import asyncio
         import os
         from mgr_module import CLIWriteCommand, MgrModule, Option
-        from mgrp import JobStep, job, list_jobs, start_job
+        from mgrp import JobStep, get_job, job, list_jobs, start_job
 
         class Module(MgrModule):
             MODULE_OPTIONS = [Option("behavior", runtime=True), Option("token", secret=True, runtime=True)]
@@ -40,7 +41,29 @@ internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
                     "grow": lambda: JobStep.next(state="x" * 50000),
                     "leak": lambda: JobStep.next(state={"token": token}, message=token),
                     "block": lambda: JobStep.blocked("no room"),
+                    "give up": lambda: JobStep.failed("no way"),
                 }.get(self.get_module_option("behavior"), lambda: self.count(job.state + 1))()
+
+            @CLIWriteCommand("walker copy")
+            def start_copies(self, keys: str):
+                for key in keys.split(","):
+                    start_job("copy", key=key, state=0)
+                return 0, "", ""
+
+            @CLIWriteCommand("walker get")
+            def get_copy(self, key: str):
+                one = get_job("copy", key)
+                return 0, "%s %s %s" % (one.status, one.progress, one.waiting_for) if one else "None", ""
+
+            @job(cleanup="undo", concurrency=2)
+            async def copy(self, job):
+                self.mon_command({"prefix": "health mute", "code": job.key})
+                job.report_progress(0.5, "copying")
+                while not job.interrupted.is_set() and (not job.cancelled.is_set() or self.get_module_option("behavior") == "hold"):
+                    job.report_progress(message="stopping" if job.cancelled.is_set() else None)
+                    await asyncio.sleep(0.02)
+                assert job.key != "throw"
+                return JobStep.next(state=7) if job.key == "state" else None
 
             def shutdown(self):
                 self.set_store("stopped", "yes")
@@ -123,13 +146,15 @@ internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
     }
 
     /// <summary>Waits until a member of <c>module job show</c> contains the text.</summary>
-    public Task<JsonNode> UntilAsync(string member, string text) => Eventually.SeeAsync(
-        async () => JsonNode.Parse((await RunAsync("module job show walker walk/a")).OutputText)!,
+    public Task<JsonNode> UntilAsync(string member, string text, string id = "walk/a") => Eventually.SeeAsync(
+        async () => JsonNode.Parse((await RunAsync($"module job show walker {id}")).OutputText)!,
         job => $"{job[member]}".Contains(text, StringComparison.Ordinal),
         $"{member} is {text}",
         Token);
 
     public Task UntilCallsAsync(string calls) => Eventually.SeeAsync(() => Calls, seen => seen == calls, calls, Token);
+
+    public Task UntilCallsAsync(int count) => Eventually.SeeAsync(() => Calls, seen => seen.Split(' ').Length == count, $"{count}", Token);
 
     /// <param name="text">Null waits for the check to be cleared.</param>
     public Task UntilCheckAsync(string? text) => Eventually.SeeAsync(

@@ -58,6 +58,7 @@ public sealed class SimulationTests
             "quick migrations", "slow migrations", "failed migrations", "kept upgrades", "undone upgrades", "successful waits",
             "runs of schedules", "finished jobs", "crashes after a job's write", "restarts of a job during its step",
             "steps that observe mode has held back", "purges during a step", "upgrades refused for a job",
+            "parallel steps", "failed jobs", "steps that gave up",
         ];
         Assert.All(cases, reached => Assert.Contains(reached, output, StringComparison.Ordinal));
     }

@@ -3,6 +3,8 @@
 # writes to the monitors throughout, and two write to a module's store, one of them in transactions. OLD is the newest release.
 # shellcheck source=three-monitors.sh
 . "$(dirname "$0")/three-monitors.sh"
+# shellcheck source=rolling-jobs.sh
+. "$assets/monitors/rolling-jobs.sh"
 
 writers=(monitors plain transactions)
 written() { [ "$(wc -l < "$1.acknowledged")" -gt "$2" ]; }
@@ -26,6 +28,18 @@ run_manager() {
   manager_key "$2"
   "$1" mgr run --id "$2" -c "$CEPH_CONF" -k "mgr.$2/keyring" --state "$work/mgr.$2/state" >> "mgr.$2.out" 2>&1 &
   echo $! > "mgr.$2.pid"
+}
+# fail_back: the upgraded manager z stores jobs, and y of the old release takes over again.
+fail_back() {
+  step "1,000 jobs and a failed one, through a failover to the old release"
+  ceph mgr fail y
+  active z
+  fill_queue
+  soon says 'standbys: y' ceph -s
+  ceph mgr fail z
+  active y
+  kept_queue 3
+  soon says 'standbys: z' ceph -s
 }
 
 turns=0
@@ -58,6 +72,7 @@ class Module(MgrModule):
 END
 "$old" module pack ledger --no-check
 ceph module install -i ledger-1.0.0.mgrp
+install_jobs "$old"
 
 pids=()
 for writer in "${writers[@]}"; do
@@ -90,8 +105,11 @@ for name in z y; do
   soon says "\"mgrp_version\": \"$version" ceph mgr metadata $name
   soon says "standbys: $name" ceph -s
   all_write 100
+  [ $name = y ] || fail_back
 done
 active z
+kept_queue 4
+says 'work/bad +failed [^/]* no such image' ceph module job ls batch
 
 step "a port for kernel clients"
 ceph mon set-addrs c "[v2:$net.3:3300,v1:$net.3:6789]"

@@ -11,6 +11,9 @@ internal sealed record CallTrigger(string Kind, long? Session, string? Schedule)
     /// <summary>The IDs of the transactions that have caused the request.</summary>
     private long[] Outer { get; init; } = [];
 
+    /// <summary>The ID of the job whose step is running.</summary>
+    private string? JobId { get; init; }
+
     /// <summary>The transaction whose function has started the current code.</summary>
     private TransactionRun? Transaction { get; init; }
 
@@ -22,10 +25,11 @@ internal sealed record CallTrigger(string Kind, long? Session, string? Schedule)
             : (long?)null;
         var isTrigger = method is "command" or "notify" or "remote" or "schedule" or "job" or "route" or "shutdown";
         var schedule = method == "schedule" ? Replies.Text(parameters, "name") : null;
+        var job = method == "job" ? Replies.Text(parameters.GetProperty("job"), "id") : null;
         long[] outer = isTrigger && parameters.ValueKind == JsonValueKind.Object && parameters.TryGetProperty("within", out var ids)
             ? [.. ids.EnumerateArray().Select(static id => id.GetInt64())]
             : [];
-        Current.Value = isTrigger ? new CallTrigger(method, session, schedule) { Outer = outer } : null;
+        Current.Value = isTrigger ? new CallTrigger(method, session, schedule) { Outer = outer, JobId = job } : null;
     }
 
     /// <inheritdoc cref="Enter(string, JsonElement)"/>
@@ -57,6 +61,11 @@ internal sealed record CallTrigger(string Kind, long? Session, string? Schedule)
         if (Current.Value?.Schedule is { } schedule)
         {
             parameters["schedule"] = schedule;
+        }
+
+        if (Current.Value?.JobId is { } job)
+        {
+            parameters["job"] = job;
         }
 
         return AddTransactionsTo(parameters);

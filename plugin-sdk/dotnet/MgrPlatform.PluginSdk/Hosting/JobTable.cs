@@ -31,17 +31,29 @@ internal sealed class JobTable
 
     public async Task<JsonObject> RunAsync(MgrModule module, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var states = module.Host.StoredJson;
+        var (states, jobs) = (module.Host.StoredJson, module.Host.Jobs);
         States.Value = states;
-        var job = new Job(parameters.GetProperty("job"), states);
-        if (!_calls.TryGetValue(job.Name, out var calls))
+        var id = Replies.Integer(parameters, "step_id");
+        var job = new Job(parameters.GetProperty("job"), states)
         {
-            throw new ModuleCallException(-ErrorCode.NotFound, $"the module has no job '{job.Name}'");
-        }
+            Cancelled = jobs.Cancellations.Begin(id),
+            Report = (progress, message) => jobs.ReportProgress(id, progress, message),
+        };
+        try
+        {
+            if (!_calls.TryGetValue(job.Name, out var calls))
+            {
+                throw new ModuleCallException(-ErrorCode.NotFound, $"the module has no job '{job.Name}'");
+            }
 
-        var call = parameters.GetProperty("cleanup").GetBoolean() ? calls.Cleanup : calls.Step;
-        var result = call is null ? null : await call.InvokeAsync(module, null, [], job, cancellationToken).ConfigureAwait(false);
-        return result is JobStep step ? step.ToJson(states) : [];
+            var call = parameters.GetProperty("cleanup").GetBoolean() ? calls.Cleanup : calls.Step;
+            var result = call is null ? null : await call.InvokeAsync(module, null, [], job, cancellationToken).ConfigureAwait(false);
+            return result is JobStep step ? step.ToJson(states) : [];
+        }
+        finally
+        {
+            jobs.Cancellations.End(id);
+        }
     }
 
     private static MethodCall CallOf(MethodInfo method)
@@ -65,6 +77,7 @@ internal sealed class JobTable
         }
 
         _calls[name] = (step, cleanup);
-        _declarations.Add((JsonNode)new JsonObject { ["name"] = name, ["desc"] = job.Description });
+        int? concurrency = job.Concurrency == 0 ? null : job.Concurrency;
+        _declarations.Add((JsonNode)new JsonObject { ["name"] = name, ["desc"] = job.Description, ["concurrency"] = concurrency });
     }
 }

@@ -25,7 +25,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
     private readonly List<(string Method, JsonElement Parameters)> _whileLoading = []; // Bounded by the host's start timeout.
-    private readonly List<Task> _workRuns = []; // At most one for each schedule, and one step of a job.
+    private readonly List<Task> _workRuns = []; // At most one for each schedule, and for each job.
     private ReplyLimit _replyLimit = new();
     private StoreCopy? _store;
     private MetricBatch? _metrics;
@@ -137,7 +137,7 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     internal void FlushLog() => _log.Flush();
 
-    /// <summary>Takes a notification of the host: <c>options</c>, <c>store</c> or <c>clock</c>; others are ignored. Never waits.</summary>
+    /// <summary>Takes a notification of the host, such as <c>options</c>; unknown ones are ignored. Never waits.</summary>
     /// <param name="method">Its method.</param>
     /// <param name="parameters">Its params.</param>
     public void HandleNotification(string method, JsonElement parameters)
@@ -167,6 +167,9 @@ public sealed class ModuleInstance : IAsyncDisposable
                 loaded.Host.Options.Apply(StoredOption.Read(parameters, "set"), Replies.Texts(parameters, "removed"));
                 _log.Minimum = LogBatch.Level(loaded.Host.Options.Find("log_level"));
                 loaded.OptionsChanged(_stopping.Token);
+                break;
+            case "job_cancelled":
+                loaded.Host.Jobs.Cancellations.Cancel(Replies.Integer(parameters, "step_id"));
                 break;
             case "clock":
                 (_time as HostClock)?.Set(parameters.GetProperty("now_ms").GetInt64());

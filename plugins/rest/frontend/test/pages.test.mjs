@@ -269,6 +269,14 @@ testPage('planner', { plugins: 'console/test/planner' }, async (page, dev, conte
     assert.equal(await job('node-002').getByRole('button').count(), 0);
   });
 
+  await context.test('a failed job shows its reason until it is cancelled', async () => {
+    await dev.ceph('planner', 'start', 'node-006');
+    await see(job('node-006'), 'node-006 has no OSDs');
+    assert.equal(await job('node-006').locator('.badge').innerText(), 'failed');
+    assert.equal(await job('node-006').getAttribute('class'), 'entry bad');
+    await control('Cancel', 'node-006', 'cancelled');
+  });
+
   await context.test('the navigation entry exists only while the module is enabled', async () => {
     await go(page, 'pages/planner');
     await dev.ceph('mgr', 'module', 'disable', 'planner');

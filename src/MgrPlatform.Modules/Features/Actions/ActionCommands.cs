@@ -129,7 +129,7 @@ internal sealed class ActionCommands(HostEnvironment env, ModuleDirectory module
     private static string[] Row(ModuleAction action)
     {
         var time = action.Time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
-        var result = action.Result == ModuleAction.Failed ? $"{action.Result} ({action.Code})" : action.Result;
+        var result = action is { Result: ModuleAction.Failed, Code: not 0 } ? $"{action.Result} ({action.Code})" : action.Result;
         var command = action.Message.Length == 0 ? action.Command : $"{action.Command}  # {action.Message}";
 
         // Cleaned again, because a stored page may have been edited.

@@ -60,7 +60,7 @@ internal sealed class ActionTriggers(CallerSessions sessions, ModuleCommandTable
             "notify" => Notification(run) ?? "notification",
             "remote" => RemoteCall(agent) ?? "remote call",
             "schedule" => ActivityOf(agent, "schedule", TextOrNull(parameters, "schedule")) ?? "schedule",
-            "job" => ActivityOf(agent, "job") ?? "job",
+            "job" => ActivityOf(agent, "job", TextOrNull(parameters, "job")) ?? "job",
             "route" => ActivityOf(agent, "route") ?? "route",
             "shutdown" => "shutdown",
             "serve" => "serve",

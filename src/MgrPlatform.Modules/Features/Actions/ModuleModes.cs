@@ -38,8 +38,11 @@ internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients,
 
     private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(25);
 
-    /// <summary>By module. A switch to act mode and the calls of observed jobs take turns.</summary>
+    /// <summary>By module. A switch to act mode holds it, so that no call of an observed job starts meanwhile.</summary>
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = new(StringComparer.Ordinal);
+
+    /// <summary>The calls of observed jobs that are in progress, with their modules.</summary>
+    private readonly ConcurrentDictionary<Task, string> _observedCalls = [];
 
     public RunLogins Logins { get; } = new();
 
@@ -81,7 +84,7 @@ internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients,
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            await turn.WaitAsync(limit.Token);
+            await TakeTurnAfterCallsAsync(module, limit.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -113,14 +116,18 @@ internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients,
     public async Task<T> DelayActAsync<T>(string module, Func<Task<T>> call)
     {
         var turn = TurnOf(module);
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await turn.WaitAsync();
+        _observedCalls[ended.Task] = module;
+        turn.Release();
         try
         {
             return await call();
         }
         finally
         {
-            turn.Release();
+            _observedCalls.TryRemove(ended.Task, out _);
+            ended.SetResult();
         }
     }
 
@@ -133,6 +140,21 @@ internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients,
         plugin.IsCephPlugin && LibradosUse.Find(plugin.Folder) is { } file
             ? Obstacle(plugin.Name, $"see {ModuleText.OneLine(file)}")
             : null;
+
+    private async Task TakeTurnAfterCallsAsync(string module, CancellationToken cancellationToken)
+    {
+        await TurnOf(module).WaitAsync(cancellationToken);
+        try
+        {
+            await Task.WhenAll(_observedCalls.Where(call => call.Value == module).Select(static call => call.Key))
+                .WaitAsync(cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            TurnOf(module).Release();
+            throw;
+        }
+    }
 
     private SemaphoreSlim TurnOf(string module) => _turns.GetOrAdd(module, static _ => new SemaphoreSlim(1));
 

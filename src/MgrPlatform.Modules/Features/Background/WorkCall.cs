@@ -19,6 +19,7 @@ namespace MgrPlatform.Modules.Features.Background;
 internal sealed record WorkItem(string Kind, string Name, string FailureKey, TimeSpan Timeout, string TriggerSuffix);
 
 /// <param name="Error">Empty for a success.</param>
+/// <param name="Value">Undefined if the handler has given up.</param>
 internal sealed record WorkResult(string Error, JsonElement Value = default);
 
 /// <summary>One request for background work. It lasts until the handler has returned or its process is gone, so none overlap.</summary>
@@ -32,6 +33,12 @@ internal sealed class WorkCall(
 
     /// <summary>A response that was sent just before the process exited may still be in transit.</summary>
     private static readonly TimeSpan LastResponseTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Called when the request is sent.</summary>
+    public Action? Sent { get; init; }
+
+    /// <summary>Whether the work is no longer wanted. An exception is then the usual way to stop, and not a failure.</summary>
+    public Func<bool> MayGiveUp { get; init; } = static () => false;
 
     private TimeSpan Limit => run.IsDebugged ? Timeout.InfiniteTimeSpan : work.Timeout;
 
@@ -63,6 +70,7 @@ internal sealed class WorkCall(
                 return null;
             }
 
+            Sent?.Invoke();
             ended = Task.WhenAny(call.Reply, run.Runner.Ended);
             cancelled = await SuperviseAsync(call, ended);
         }
@@ -73,6 +81,12 @@ internal sealed class WorkCall(
 
         await ended;
         var (error, details) = await ReadErrorAsync(call);
+        if (cancelled is null && error is not (null or Stopped or Exited) && MayGiveUp())
+        {
+            agent.Log.Write(LogLevel.Information, ModuleLog.HostSource, $"the {Subject} was cancelled, and ended with: {error}");
+            return new WorkResult("");
+        }
+
         if ((cancelled ?? error) is { } failure)
         {
             return new WorkResult(ReportFailure(failure, cancelled ?? details));

@@ -31,15 +31,15 @@ internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver
     private static async Task SendAsync(
         ModuleAgent progress, ImmutableArray<JobStatus> before, ImmutableArray<JobStatus> jobs, CancellationToken stopping)
     {
-        foreach (var status in jobs.Where(JobStatus.ShowsProgress).Except(before))
+        var (shownBefore, shown) = (JobStatus.WithProgressEvent(before), JobStatus.WithProgressEvent(jobs));
+        foreach (var status in shown.Except(shownBefore))
         {
             await CallAsync(progress, "update", [EventId(status), ModuleText.OneLine(status.Job.Title), status.Job.Progress], stopping);
         }
 
-        var shown = jobs.Where(JobStatus.ShowsProgress).Select(EventId);
-        foreach (var id in before.Where(JobStatus.ShowsProgress).Select(EventId).Except(shown))
+        foreach (var id in shownBefore.Select(EventId).Except(shown.Select(EventId)))
         {
-            var phase = jobs.FirstOrDefault(status => EventId(status) == id)?.Job.Phase;
+            var phase = jobs.FirstOrDefault(status => status.Job.IsFinished && EventId(status) == id)?.Job.Phase;
             await (phase == JobRecord.Done
                 ? CallAsync(progress, "complete", [id], stopping)
                 : CallAsync(progress, "fail", [id, phase ?? "stopped"], stopping));

@@ -5,12 +5,14 @@ using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Calls;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Features.Actions;
+using MgrPlatform.Modules.Runs.Logs;
 using MgrPlatform.Modules.Runs.Runtimes.Rpc;
+using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Features.Jobs;
 
-/// <summary>The runner's calls <c>start_job</c> and <c>list_jobs</c>. A module reaches only its own jobs.</summary>
+/// <summary>Handles <c>start_job</c>, <c>list_jobs</c> and <c>job_progress</c>. A module reaches only its own jobs.</summary>
 internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTriggers triggers, ModuleModes modes) : IHostFeature
 {
     private const int MaxTitleLength = 200;
@@ -19,6 +21,7 @@ internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTrigge
     {
         registry.Calls.AddPlanned("start_job", CallEffect.OwnData, Needs.Nothing, PlanStart);
         registry.Calls.Add("list_jobs", CallEffect.Read, Needs.Nothing, ListAsync);
+        registry.Notifications.Add("job_progress", ReportProgress);
     }
 
     private static JobRequest.Start ReadStart(ModuleCalls caller, JsonElement parameters)
@@ -52,6 +55,19 @@ internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTrigge
         }
     }
 
+    private void ReportProgress(ModuleCalls caller, JsonElement parameters)
+    {
+        try
+        {
+            var (progress, message) = JobStep.ReadProgress(parameters, caller.Agent.Secrets.Apply);
+            driver.Report(caller.Agent.Name, CallParameters.Number(parameters, "step_id"), progress, message);
+        }
+        catch (FormatException error)
+        {
+            caller.Agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, $"the progress of a job was ignored: {error.Message}");
+        }
+    }
+
     private CallPlan PlanStart(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var start = ReadStart(caller, parameters);
@@ -69,13 +85,23 @@ internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTrigge
             throw new ModuleCallException(result.Code, result.Status);
         }
 
-        actions.Add(caller.Agent.Name, trigger, $"job start {start.Name}/{start.Key}".TrimEnd('/'), ModuleAction.Succeeded);
+        actions.Add(caller.Agent.Name, trigger, $"job start {JobRecord.IdOf(start.Name, start.Key)}", ModuleAction.Succeeded);
         return default;
     }
 
     private async Task<Action<Utf8JsonWriter>?> ListAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var jobs = await driver.ListAsync([caller.Agent], cancellationToken);
+        List<JobStatus> jobs;
+        if (CallParameters.OptionalText(parameters, "name") is { } name)
+        {
+            var id = JobRecord.IdOf(name, CallParameters.OptionalText(parameters, "key") ?? "");
+            jobs = await driver.FindAsync(caller.Agent.Name, id, cancellationToken) is { } found ? [found] : [];
+        }
+        else
+        {
+            jobs = await driver.ListAsync([caller.Agent], cancellationToken);
+        }
+
         return writer =>
         {
             writer.WriteStartArray("jobs");

@@ -33,7 +33,8 @@ internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, Act
         status.Percent ?? "-",
         status.RemainingSeconds is { } seconds ? CellText.Duration(seconds) : "-",
         CellText.Time(status.Job.Started),
-        status.Note.Length > 0 ? ModuleText.Cut(status.Note, MaxListedNoteLength) : "-",
+        status.Note.Length > 0 ? ModuleText.Cut(status.Note, MaxListedNoteLength)
+            : status is { Job.IsActive: true, IsInStep: false } ? $"next step at {CellText.Time(status.Job.NextStep)}" : "-",
     ];
 
     private static void WriteList(Utf8JsonWriter writer, List<JobStatus> jobs)
@@ -70,8 +71,7 @@ internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, Act
     private async Task<CommandResult> ShowAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         var (agent, id) = (modules.NamedBy(request), IdIn(request));
-        var jobs = await driver.ListAsync([agent], cancellationToken);
-        var status = jobs.Find(status => status.Job.Id == id) ?? throw JobRules.NotFound(id);
+        var status = await driver.FindAsync(agent.Name, id, cancellationToken) ?? throw JobRules.NotFound(id);
         if (status.Job.State is { } state && TextsIn(state).Any(text => agent.Secrets.Apply(text) != text))
         {
             status = status with { Job = status.Job with { State = JsonElement.Parse("\"(hidden, because it contains a secret)\"") } };
@@ -91,10 +91,9 @@ internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, Act
     private async Task<CommandResult> ChangeAsync(
         CommandRequest request, JobRequest change, string outcome, CancellationToken cancellationToken)
     {
-        var agent = modules.NamedBy(request);
-        var (module, id) = (agent.Name, IdIn(request));
-        var isObservedInActMode = !modes.IsObserved(module) && (await driver.ListAsync([agent], cancellationToken))
-            .Exists(status => status.Job is { Observed: true, IsFinished: false } job && job.Id == id);
+        var (module, id) = (modules.NamedBy(request).Name, IdIn(request));
+        var isObservedInActMode = !modes.IsObserved(module) && await driver.FindAsync(module, id, cancellationToken)
+            is { Job.Observed: true } and ({ Job.IsFinished: false } or { HasFailed: true });
         if (isObservedInActMode && change is JobRequest.Resume)
         {
             return CommandResult.Failure(Errno.PermissionDenied, $"the job '{id}' was not resumed: {JobModes.CannotAct}");
@@ -108,8 +107,7 @@ internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, Act
 
         var subcommand = request.Prefix.Split(' ')[^1];
         actions.Add(module, $"command '{request.Prefix}' by {request.Caller.Name}", $"job {subcommand} {id}", ModuleAction.Succeeded);
-        var jobs = await driver.ListAsync([agent], cancellationToken);
-        var note = jobs.Exists(status => status.Job.Id == id && status.WaitingFor == JobStatus.ActMode)
+        var note = await driver.FindAsync(module, id, cancellationToken) is { WaitingFor: JobStatus.ActMode }
             ? $", but it waits, because the module is in observe mode; to let it continue, run: {modes.ActCommand(module)}"
             : isObservedInActMode && change is JobRequest.Cancel ? " without its clean-up, because it ran in observe mode" : "";
         return CommandResult.FromStatus($"{outcome} the job '{id}' of module '{module}'{note}");

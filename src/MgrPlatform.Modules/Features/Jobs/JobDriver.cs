@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Dispatch;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Control.Lifecycle.Runs;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Features.Actions;
@@ -16,8 +18,12 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>How often the reports of running steps are copied to the metrics and to <c>ceph -s</c>.</summary>
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(1);
+
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly Dictionary<JobRequest, TaskCompletionSource<CommandResult>> _replies = new(ReferenceEqualityComparer.Instance);
+    private readonly ConcurrentDictionary<long, RunningStep> _steps = [];
     private readonly HostEnvironment _env;
     private readonly ModuleDirectory _modules;
     private readonly ModuleRegistry _registry;
@@ -28,6 +34,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
     private readonly CancellationToken _stopping;
     private readonly StatisticsGate _statistics;
     private readonly WorkLoop _loop;
+    private long _lastStepId;
     private volatile ModuleJobs _current = ModuleJobs.Empty;
     private volatile ImmutableSortedDictionary<string, string> _storeErrors =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
@@ -85,6 +92,29 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
     public Task<List<JobStatus>> ListAsync(IEnumerable<ModuleAgent> agents, CancellationToken cancellationToken) =>
         _loop.AskAsync(() => agents.SelectMany(agent => StatusOf(agent.Name)).ToList()).WaitAsync(cancellationToken);
 
+    /// <summary>It does not visit the other jobs, so a module can poll one.</summary>
+    public Task<JobStatus?> FindAsync(string module, string id, CancellationToken cancellationToken) => _loop.AskAsync(() =>
+    {
+        var job = _entries.GetValueOrDefault(module)?.Machine is { IsLoaded: true } machine
+            ? machine.Find(id)
+            : new JobStore(_env.Backend, module).Peek(id);
+        return job is null ? null : StatusOf(module, [job]).Single();
+    }).WaitAsync(cancellationToken);
+
+    /// <summary>Takes the progress of a step. A report that arrives after the step has ended is ignored.</summary>
+    public void Report(string module, long stepId, double? progress, string? message)
+    {
+        if (_steps.TryGetValue(stepId, out var step) && step.Module == module)
+        {
+            var isFirst = !step.HasReported;
+            step.Report(progress, message, _env.WorkNow());
+            if (isFirst)
+            {
+                _loop.Wake(module); // The later ones are polled, so that their rate does not matter.
+            }
+        }
+    }
+
     /// <summary>Succeeds when the change is durable.</summary>
     public async Task<CommandResult> RequestAsync(string module, JobRequest request, CancellationToken cancellationToken)
     {
@@ -136,7 +166,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
             return null;
         }
 
-        Step(entry, entry.Machine.IsSettled && entry.Store.HasUnknownJobs ? new JobInput.Outdated() : new JobInput.Tick());
+        Step(entry, !entry.Machine.IsStoring && entry.Store.HasUnknownJobs ? new JobInput.Outdated() : new JobInput.Tick());
         Publish(module, entry.Machine.StoreError);
         return FindWait(entry);
     }
@@ -166,7 +196,14 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
     private bool IsEnabled(string module) =>
         !_registry.IsStandby && !_stopping.IsCancellationRequested && _env.Backend.EnabledModules.Contains(module);
 
-    private bool IsRunning(string module) => IsEnabled(module) && _modules.Find(module)?.Current is { Phase: RunPhase.Serving };
+    private ModuleRun? FindServingRun(string module) =>
+        IsEnabled(module) && _modules.Find(module)?.Current is { Phase: RunPhase.Serving } run ? run : null;
+
+    private bool IsRunning(string module) => FindServingRun(module) is not null;
+
+    private JobContext ContextOf(string module, ModuleRun? run) => new(
+        _env.WorkNow(), _env.Clock(), run is not null && !_statistics.IsCollecting(),
+        run is null ? [] : JobDeclaration.ConcurrencyIn(run.Declarations), _modes.IsObserved(module));
 
     private string? FindObstacle(string module)
     {
@@ -183,14 +220,38 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
         return null;
     }
 
-    private IEnumerable<JobStatus> StatusOf(string module)
+    private IEnumerable<JobStatus> StatusOf(string module) =>
+        StatusOf(module, _entries.GetValueOrDefault(module)?.Machine is { IsLoaded: true } machine ? machine.Jobs : Peek(module));
+
+    private IEnumerable<JobStatus> StatusOf(string module, IEnumerable<JobRecord> jobs)
     {
-        var machine = _entries.GetValueOrDefault(module)?.Machine;
-        IEnumerable<JobRecord> jobs = machine is { IsLoaded: true } ? machine.Jobs : Peek(module);
-        var obstacle = machine?.StoreError is null ? FindObstacle(module) : StoreName.Of(_env.Options);
-        var isObserved = _modes.IsObserved(module);
-        string? WaitingFor(JobRecord job) => obstacle ?? (JobModes.MustWait(job, isObserved) ? JobStatus.ActMode : null);
-        return jobs.Select(job => new JobStatus(module, job, job.IsActive ? WaitingFor(job) : null));
+        var entry = _entries.GetValueOrDefault(module);
+        var obstacle = entry?.Machine.StoreError is null ? FindObstacle(module) : StoreName.Of(_env.Options);
+        var context = ContextOf(module, FindServingRun(module));
+        var slots = entry?.Machine.CountSlots(context);
+        return jobs.Select(job =>
+        {
+            var step = entry?.Steps.GetValueOrDefault(job.Id);
+            var isInStep = step is not null && !job.IsFinished && job.IsAtStepOf(step.Job);
+            var cause = job.IsActive ? obstacle ?? FindWaitingFor(job, step?.Job) : null;
+            return new JobStatus(module, isInStep ? step!.AddReportTo(job) : job, cause, isInStep);
+        });
+
+        string? FindWaitingFor(JobRecord job, JobRecord? called)
+        {
+            if (JobModes.MustWait(job, context.IsObserved))
+            {
+                return JobStatus.ActMode;
+            }
+
+            if (called is not null)
+            {
+                var isCleanupWaiting = job.Phase == JobRecord.Cancelling && called.Phase != JobRecord.Cancelling;
+                return isCleanupWaiting || job.Number != called.Number ? JobStatus.PreviousStep : null;
+            }
+
+            return job.IsDue(context.Now) && slots?.HasRoomFor(job) == false ? JobStatus.FreeSlot : null;
+        }
     }
 
     private DateTimeOffset? FindNextDue()
@@ -201,13 +262,20 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
             : DateTimeOffset.MinValue;
     }
 
-    private DateTimeOffset? NextDueOf(Entry entry) => entry.Machine.NextDue(_modes.IsObserved(entry.Module));
+    private DateTimeOffset? NextDueOf(Entry entry) => entry.Machine.NextDue(ContextOf(entry.Module, FindServingRun(entry.Module)));
 
     /// <summary>Work that is overdue is polled, because no event announces that the statistics or the monitors are back.</summary>
     private TimeSpan? FindWait(Entry entry)
     {
         var wait = NextDueOf(entry) - _env.WorkNow();
-        return entry.Machine is { IsLoaded: false } or { IsSettled: false } || wait <= TimeSpan.Zero ? JobMachine.RetryDelay : wait;
+        if (entry.Machine is { IsLoaded: false } or { IsStoring: true } || wait <= TimeSpan.Zero)
+        {
+            return JobMachine.RetryDelay;
+        }
+
+        var limit = entry.Steps.Values.Any(static step => step.HasReported) ? ProgressInterval
+            : entry.Machine.IsSettled ? (TimeSpan?)null : WorkLoop.MaxSleep;
+        return wait is null || limit < wait ? limit : wait;
     }
 
     private void Publish(string module, string? storeError)
@@ -226,60 +294,87 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
     private void Step(Entry entry, JobInput input)
     {
         List<JobEffect> effects = [];
-        var canRun = FindObstacle(entry.Module) is null;
-        entry.Machine.Step(input, new JobContext(_env.WorkNow(), _env.Clock(), canRun, _modes.IsObserved(entry.Module)), effects);
+        var run = FindServingRun(entry.Module);
+        entry.Machine.Step(input, ContextOf(entry.Module, run), effects);
+        foreach (var ended in entry.Steps.Values.Where(step => entry.Machine.FindCalled(step.Job.Id) is null).ToList())
+        {
+            entry.Steps.Remove(ended.Job.Id);
+        }
+
         foreach (var effect in effects)
         {
-            if (effect is JobEffect.Reply reply)
+            switch (effect)
             {
-                _replies[reply.Request].SetResult(reply.Result);
-                _replies.Remove(reply.Request);
-            }
-            else
-            {
-                _loop.Start(token => CompleteAsync(entry, effect, token));
+                case JobEffect.Reply reply:
+                    _replies[reply.Request].SetResult(reply.Result);
+                    _replies.Remove(reply.Request);
+                    break;
+                case JobEffect.NotifyCancelled cancelled:
+                    entry.Steps[cancelled.Id].Cancel();
+                    break;
+                case JobEffect.Call { Job: var job }:
+                    var step = entry.Steps[job.Id] = new RunningStep(++_lastStepId, entry.Module, job);
+                    _loop.Start(_ => CompleteAsync(
+                        entry, CallAsync(step, run!), reason => new JobInput.CallEnded(job.Id, new JobStep(JobStep.Error, reason))));
+                    break;
+                default:
+                    _loop.Start(token => CompleteAsync(entry, StoreAsync(entry, effect, token), StoreFailure));
+                    break;
             }
         }
     }
 
-    private async Task CompleteAsync(Entry entry, JobEffect effect, CancellationToken cancellationToken)
+    private async Task CompleteAsync(Entry entry, Task<JobInput> effect, Func<string, JobInput> describeFailure)
     {
         JobInput result;
         try
         {
-            result = await ExecuteAsync(entry, effect, cancellationToken);
+            result = await effect;
         }
 #pragma warning disable CA1031 // Whatever has failed, the machine needs its input.
         catch (Exception error)
 #pragma warning restore CA1031
         {
-            var reason = ModuleText.Printable(error.Message);
-            result = effect is JobEffect.Call
-                ? new JobInput.CallEnded(new JobStep(JobStep.Failed, reason))
-                : new JobInput.StoreFailed(CommandResult.Failure(Errno.InputOutput, $"reading or storing the jobs failed: {reason}"));
+            result = describeFailure(ModuleText.Printable(error.Message));
         }
 
         _loop.Post(entry.Module, () => Step(entry, result));
     }
 
-    private async Task<JobInput> ExecuteAsync(Entry entry, JobEffect effect, CancellationToken cancellationToken)
+    private async Task<JobInput> CallAsync(RunningStep step, ModuleRun run)
     {
-        if (effect is JobEffect.Call call)
+        _steps[step.Id] = step;
+        try
         {
-            return new JobInput.CallEnded(await _caller.CallAsync(entry.Module, call.Job));
+            return new JobInput.CallEnded(step.Job.Id, await _caller.CallAsync(step, run));
         }
+        finally
+        {
+            _steps.TryRemove(step.Id, out _);
+        }
+    }
 
+    private async Task<JobInput> StoreAsync(Entry entry, JobEffect effect, CancellationToken cancellationToken)
+    {
         var result = await entry.Store.ExecuteAsync(effect, cancellationToken);
         if (effect is JobEffect.Save { Job: { IsFinished: true } job })
         {
-            _actions.Add(entry.Module, $"job '{job.Id}'", $"job {job.Phase} {job.Id}", ModuleAction.Succeeded);
+            var outcome = job.Phase == JobRecord.Failed ? ModuleAction.Failed : ModuleAction.Succeeded;
+            _actions.Add(entry.Module, $"job '{job.Id}'", $"job {job.Phase} {job.Id}", outcome, message: ModuleText.OneLine(job.Error));
         }
 
         return result;
     }
 
+    private static JobInput.StoreFailed StoreFailure(string reason) =>
+        new(CommandResult.Failure(Errno.InputOutput, $"reading or storing the jobs failed: {reason}"));
+
     [LoggerMessage(EventId = 4085, Level = LogLevel.Error, Message = "Internal error while running the jobs of modules")]
     private static partial void Failed(ILogger logger, Exception error);
 
-    private sealed record Entry(string Module, JobStore Store, JobMachine Machine);
+    private sealed record Entry(string Module, JobStore Store, JobMachine Machine)
+    {
+        /// <summary>By the job's ID: one for each call that the machine counts.</summary>
+        public Dictionary<string, RunningStep> Steps { get; } = new(StringComparer.Ordinal);
+    }
 }

@@ -17,5 +17,8 @@ internal abstract record JobEffect
     /// <summary>Calls the job's step, or its clean-up if it is being cancelled.</summary>
     public sealed record Call(JobRecord Job) : JobEffect;
 
+    /// <summary>Notifies the call in progress that its job was cancelled. The call decides when it ends.</summary>
+    public sealed record NotifyCancelled(string Id) : JobEffect;
+
     public sealed record Reply(JobRequest Request, CommandResult Result) : JobEffect;
 }

@@ -20,5 +20,5 @@ internal abstract record JobInput
     public sealed record StoreFailed(CommandResult Error) : JobInput;
 
     /// <param name="Step">Null if the call did not start, or a reload or stop interrupted it.</param>
-    public sealed record CallEnded(JobStep? Step) : JobInput;
+    public sealed record CallEnded(string Id, JobStep? Step) : JobInput;
 }

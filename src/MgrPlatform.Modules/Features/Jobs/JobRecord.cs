@@ -10,7 +10,8 @@ namespace MgrPlatform.Modules.Features.Jobs;
 /// <param name="Phase">One of the constants of this type.</param>
 /// <param name="State">The module's own data.</param>
 /// <param name="Steps">The calls that have ended, including failed ones.</param>
-/// <param name="Failures">The calls that have failed in a row. <paramref name="Error"/> is that of the last one.</param>
+/// <param name="Failures">The calls that have failed in a row.</param>
+/// <param name="Error">That of the last call if it has failed, or the reason of a failed job.</param>
 /// <param name="Baseline">Where the estimate of the remaining time starts.</param>
 internal sealed partial record JobRecord(
     int Format,
@@ -31,7 +32,11 @@ internal sealed partial record JobRecord(
     JobBaseline? Baseline = null,
     bool Observed = false)
 {
-    public const int CurrentFormat = 1;
+    /// <summary>Every job that has not failed has this format, so that it continues on a manager that reads no other.</summary>
+    public const int BaseFormat = 1;
+
+    /// <summary>It adds the phase <see cref="Failed"/>. A manager that cannot read it neither runs nor deletes the job.</summary>
+    public const int FailedFormat = 2;
 
     public const string Running = "running";
     public const string Blocked = "blocked";
@@ -39,6 +44,7 @@ internal sealed partial record JobRecord(
     public const string Cancelling = "cancelling";
     public const string Cancelled = "cancelled";
     public const string Done = "done";
+    public const string Failed = "failed";
 
     /// <summary>When 0.10.0 paused an observed job in act mode, it stored this message in place of <see cref="Observed"/>.</summary>
     private const string FormerlyObserved =
@@ -48,14 +54,22 @@ internal sealed partial record JobRecord(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Observed { get; init; } = Observed || (Phase == Paused && Message == FormerlyObserved);
 
-    public string Id => Key.Length == 0 ? Name : $"{Name}/{Key}";
+    public string Id => IdOf(Name, Key);
 
-    public bool IsFinished => Phase is Done or Cancelled;
+    public bool IsFinished => Phase is Done or Cancelled or Failed;
 
     /// <summary>The module gets further calls for it.</summary>
     public bool IsActive => Phase is Running or Blocked or Cancelling;
 
+    public static string IdOf(string name, string key) => key.Length == 0 ? name : $"{name}/{key}";
+
     public static bool IsValidKey(string key) => KeyPattern().IsMatch(key);
+
+    /// <summary>A job that was updated in the future is due too, because the clock was set back.</summary>
+    public bool IsDue(DateTimeOffset now) => NextStep <= now || Updated > now;
+
+    /// <summary>It is the same job as in an earlier record, and no result of a call was stored since.</summary>
+    public bool IsAtStepOf(JobRecord earlier) => Number == earlier.Number && Steps == earlier.Steps;
 
     public bool IsValid() =>
         WorkName.IsValid(Name) && IsValidKey(Key) && (IsActive || IsFinished || Phase == Paused)

@@ -13,14 +13,16 @@ internal sealed class JobReports(
     IModuleBackend backend, ModuleDirectory modules, ModuleModes modes, JobDriver driver, ModuleMetrics metrics) : IHostFeature
 {
     private const int MaxNoteLength = 100;
+    private const int MaxStuckJobs = 100;
 
     private static readonly MetricDeclaration ProgressMetric =
         new("job_progress", "gauge", "Progress of each unfinished job, from 0 to 1", null, ["id"], []);
 
     private static readonly MetricDeclaration StatusMetric =
-        new("job_status", "gauge", "1 for the current status of each unfinished job", null, ["id", "status"], []);
+        new("job_status", "gauge", "1 for the current status of each unfinished or failed job", null, ["id", "status"], []);
 
     private ModuleJobs _reported = ModuleJobs.Empty;
+    private Dictionary<string, StuckJobs> _stuck = [];
 
     public void Register(FeatureRegistry registry)
     {
@@ -49,7 +51,7 @@ internal sealed class JobReports(
         foreach (var status in jobs)
         {
             gauges.Add((StatusMetric, [status.Job.Id, status.Status], 1));
-            if (status.Job.Progress is { } progress)
+            if (status.Job is { IsFinished: false, Progress: { } progress })
             {
                 gauges.Add((ProgressMetric, [status.Job.Id], progress));
             }
@@ -58,8 +60,22 @@ internal sealed class JobReports(
         return RunMetrics.FromGauges(gauges);
     }
 
-    private IEnumerable<string> FindStuckJobs() =>
-        from status in driver.Current.All
+    /// <summary>An idle host calls this every few seconds, so it visits a module's jobs only if they or its run have changed.</summary>
+    private IEnumerable<string> FindStuckJobs()
+    {
+        var (current, known) = (driver.Current, _stuck);
+        _stuck = current.Modules.ToDictionary(static module => module, module =>
+        {
+            var (jobs, run) = (current.Of(module), modules.Find(module)?.Current?.Number);
+            return known.GetValueOrDefault(module) is { } same && same.Jobs == jobs && same.Run == run
+                ? same
+                : new StuckJobs(jobs, run, [.. DescribeStuck(jobs).Take(MaxStuckJobs)]);
+        });
+        return current.Modules.SelectMany(module => _stuck[module].Details);
+    }
+
+    private IEnumerable<string> DescribeStuck(IEnumerable<JobStatus> jobs) =>
+        from status in jobs
         where status.Job.IsActive
         let problem = FindProblem(status)
         where problem is not null
@@ -99,17 +115,19 @@ internal sealed class JobReports(
 
     private void Report(string module, ImmutableArray<JobStatus> before, ImmutableArray<JobStatus> jobs)
     {
-        var unfinished = jobs.RemoveAll(static status => status.Job.IsFinished);
-        metrics.SetHostMetrics(module, unfinished.IsEmpty ? null : ToMetrics(unfinished));
-        foreach (var status in jobs.Where(JobStatus.ShowsProgress).Except(before))
+        var measured = jobs.RemoveAll(static status => status.Job.IsFinished && !status.HasFailed);
+        metrics.SetHostMetrics(module, measured.IsEmpty ? null : ToMetrics(measured));
+        var (shownBefore, shown) = (JobStatus.WithProgressEvent(before), JobStatus.WithProgressEvent(jobs));
+        foreach (var status in shown.Except(shownBefore))
         {
             backend.UpdateProgress(ToEvent(status));
         }
 
-        var shown = jobs.Where(JobStatus.ShowsProgress).Select(EventId);
-        foreach (var id in before.Where(JobStatus.ShowsProgress).Select(EventId).Except(shown))
+        foreach (var id in shownBefore.Select(EventId).Except(shown.Select(EventId)))
         {
             backend.CompleteProgress(id);
         }
     }
+
+    private sealed record StuckJobs(ImmutableArray<JobStatus> Jobs, int? Run, List<string> Details);
 }

@@ -6,30 +6,42 @@ namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>A job as operators and its module see it.</summary>
 /// <param name="WaitingFor">What keeps its next step from starting, or null.</param>
-internal sealed record JobStatus(string Module, JobRecord Job, string? WaitingFor = null)
+/// <param name="IsInStep">Its step or clean-up is running.</param>
+internal sealed record JobStatus(string Module, JobRecord Job, string? WaitingFor = null, bool IsInStep = false)
 {
     /// <summary>What a job with real changes waits for while its module is observed.</summary>
     public const string ActMode = "act mode";
 
+    /// <summary>What a due job waits for while the module runs as many steps as it may.</summary>
+    public const string FreeSlot = "a free slot";
+
+    /// <summary>What a clean-up waits for, or a job that has replaced one whose step still runs.</summary>
+    public const string PreviousStep = "the previous step to end";
+
     private const double MaxRemainingSeconds = 3650 * 86400;
+    private const int MaxProgressEvents = 16;
 
     public bool IsFailing => Job.IsActive && Job.Error.Length > 0;
 
+    public bool HasFailed => Job.Phase == JobRecord.Failed;
+
     public string Status => IsFailing && Job.Phase != JobRecord.Cancelling ? "failing" : Job.Phase;
 
-    /// <summary>For people, who must not take observed work for real work.</summary>
-    public string StatusText => Job.Observed ? $"{Status} (observed)" : Status;
+    /// <summary>For people, who must not take a waiting job for a running one, or observed work for real work.</summary>
+    public string StatusText =>
+        (Status == JobRecord.Running && WaitingFor is not null ? "waiting" : Status) + (Job.Observed ? " (observed)" : "");
 
     public string? Percent => Job.Progress is { } progress ? $"{(int)Math.Round(progress * 100, 4)}%" : null;
 
     /// <summary>What an operator most needs to know about it, on one line.</summary>
-    public string Note => WaitingFor is { } cause ? $"waiting for {cause}" : ModuleText.OneLine(IsFailing ? Job.Error : Job.Message);
+    public string Note =>
+        WaitingFor is { } cause ? $"waiting for {cause}" : ModuleText.OneLine(IsFailing || HasFailed ? Job.Error : Job.Message);
 
     public double? RemainingSeconds
     {
         get
         {
-            if (WaitingFor is not null || Job is not { Baseline: { } baseline, Progress: { } progress })
+            if (WaitingFor is not (null or FreeSlot) || Job is not { Baseline: { } baseline, Progress: { } progress })
             {
                 return null;
             }
@@ -39,8 +51,10 @@ internal sealed record JobStatus(string Module, JobRecord Job, string? WaitingFo
         }
     }
 
-    /// <summary>Whether the job has a progress event, in <c>ceph -s</c> and in Ceph's <c>progress</c> module.</summary>
-    public static bool ShowsProgress(JobStatus status) => status.Job is { IsFinished: false, Progress: not null };
+    /// <summary>The jobs of a module that have a progress event, in <c>ceph -s</c> and in Ceph's <c>progress</c> module.</summary>
+    /// <remarks>Only the oldest do, because every report to the monitors has all events.</remarks>
+    public static List<JobStatus> WithProgressEvent(IEnumerable<JobStatus> jobs) =>
+        [.. jobs.Where(static status => status.Job is { IsFinished: false, Progress: not null }).Take(MaxProgressEvents)];
 
     /// <summary>Writes its members into the current object, except for the state.</summary>
     public void Write(Utf8JsonWriter writer)
@@ -53,6 +67,7 @@ internal sealed record JobStatus(string Module, JobRecord Job, string? WaitingFo
         writer.WriteString("status", Status);
         writer.WriteBoolean("finished", Job.IsFinished);
         writer.WriteString("waiting_for", WaitingFor);
+        writer.WriteBoolean("in_step", IsInStep);
         WriteNumber(writer, "progress", Job.Progress);
         WriteNumber(writer, "remaining_s", RemainingSeconds);
         writer.WriteString("message", Job.Message);

@@ -14,6 +14,9 @@ internal sealed record JobStep(string Result, string Message, JsonElement? State
     public const string Failed = "failed";
     public const string CleanedUp = "cleaned up";
 
+    /// <summary>The call has thrown, crashed or timed out. Unlike after <see cref="Failed"/>, it is retried.</summary>
+    public const string Error = "error";
+
     /// <summary>The module was not called, because it has left observe mode.</summary>
     public const string ModeChanged = "mode changed";
 
@@ -31,16 +34,23 @@ internal sealed record JobStep(string Result, string Message, JsonElement? State
     public static JobStep Read(JsonElement json, Func<string, string> maskSecrets)
     {
         var result = CallParameters.TextOrNull(json, "result");
-        if (result is not (Next or Blocked or Done))
+        if (result is not (Next or Blocked or Done or Failed))
         {
-            throw new FormatException("a step must return a JobStep: next, blocked or done");
+            throw new FormatException("a step must return a JobStep: next, blocked, done or failed");
         }
 
-        var message = ModuleText.Cut(maskSecrets(DeclarationFields.Text(json, "message", "", "")), MaxMessageLength);
-        double? progress = ReadNumber(json, "progress") is { } fraction ? Math.Round(Math.Clamp(fraction, 0, 1), 6) : null;
+        var (progress, message) = ReadProgress(json, maskSecrets);
         var seconds = Math.Clamp(ReadNumber(json, "after_s") ?? DefaultDelaySeconds, MinDelaySeconds, MaxDelaySeconds);
-        return new JobStep(result, message, ReadState(json), progress, TimeSpan.FromSeconds(seconds));
+        return new JobStep(result, message ?? "", ReadState(json), progress, TimeSpan.FromSeconds(seconds));
     }
+
+    /// <summary>Reads the members that a step's result shares with its reports. One that is missing is null.</summary>
+    /// <exception cref="FormatException">One of them is invalid.</exception>
+    public static (double? Progress, string? Message) ReadProgress(JsonElement json, Func<string, string> maskSecrets) => (
+        ReadNumber(json, "progress") is { } fraction ? Math.Round(Math.Clamp(fraction, 0, 1), 6) : null,
+        DeclarationFields.TryGet(json, "message", out _)
+            ? ModuleText.Cut(maskSecrets(DeclarationFields.Text(json, "message", "")), MaxMessageLength)
+            : null);
 
     /// <exception cref="FormatException">The state cannot be stored.</exception>
     public static JsonElement? ReadState(JsonElement parent)

@@ -9,7 +9,8 @@ internal sealed class JobStore(IClusterStore store, string module)
     public const string Prefix = "mgr/.jobs/";
 
     /// <summary>Named <c>MODULE/ID/EPOCH</c>.</summary>
-    public static readonly RecordSet<JobRecord> Records = new(Prefix, JobRecord.CurrentFormat, JobJson.Default.JobRecord)
+    public static readonly RecordSet<JobRecord> Records = new(
+        Prefix, JobRecord.BaseFormat, JobJson.Default.JobRecord, JobRecord.FailedFormat)
     {
         IsValid = static (name, job) => job.IsValid() && IdOf(name[(name.IndexOf('/', StringComparison.Ordinal) + 1)..]) == job.Id,
         Fallback = "The job does not run; to give it up, remove the key with 'ceph config-key rm {key}'",
@@ -18,14 +19,32 @@ internal sealed class JobStore(IClusterStore store, string module)
 
     private readonly Dictionary<string, TermRecord<JobRecord>> _records = new(StringComparer.Ordinal);
     private uint _epoch;
+    private object? _stampOfKnownJobs;
 
     /// <summary>The manager's copy of the store has a job that was neither loaded nor saved here.</summary>
-    public bool HasUnknownJobs => Ids(store.Store).Any(id => !_records.ContainsKey(id));
+    public bool HasUnknownJobs
+    {
+        get
+        {
+            var keys = store.Store;
+            var stamp = keys.StampBelow(Prefix);
+            if (stamp != _stampOfKnownJobs && Ids(keys).Any(id => !_records.ContainsKey(id)))
+            {
+                return true;
+            }
+
+            _stampOfKnownJobs = stamp;
+            return false;
+        }
+    }
 
     /// <summary>From the manager's copy of the store, which may be a moment behind. Only for display.</summary>
     public List<JobRecord> Peek() => Read(store.Store);
 
-    /// <summary>Carries out any effect of a <see cref="JobMachine"/> other than a call or a reply.</summary>
+    /// <inheritdoc cref="Peek()"/>
+    public JobRecord? Peek(string id) => RecordOf(id).Find(store.Store);
+
+    /// <summary>Carries out any effect of a <see cref="JobMachine"/> that uses the store.</summary>
     public async Task<JobInput> ExecuteAsync(JobEffect effect, CancellationToken cancellationToken)
     {
         switch (effect)

@@ -12,8 +12,8 @@ internal sealed class ModuleJobs
     public static ModuleJobs Empty { get; } =
         new(ImmutableSortedDictionary.Create<string, ImmutableArray<JobStatus>>(StringComparer.Ordinal));
 
-    /// <summary>Sorted by module.</summary>
-    public IEnumerable<JobStatus> All => _byModule.Values.SelectMany(static jobs => jobs);
+    /// <summary>Those that have jobs, sorted.</summary>
+    public IEnumerable<string> Modules => _byModule.Keys;
 
     public ImmutableArray<JobStatus> Of(string module) => _byModule.GetValueOrDefault(module, []);
 

@@ -3,10 +3,9 @@ import type { ProgressEvents } from '../clusterState';
 import { percent } from '../format';
 import { PagesContext, useLive } from '../hooks';
 import { linkToJob } from '../pageModel';
-import { JobBadge, JobMeter, moodOf, progressOf, type Job } from '../parts/JobState';
+import { JobBadge, JobMeter, byUrgency, moodOf, newestFirst, progressOf, type Job } from '../parts/JobState';
 
 const SHOWN_ENTRIES = 4;
-const URGENCY = ['bad', 'warn', 'info'];
 
 function JobEntry({ job }: { job: Job }) {
   const link = linkToJob(useContext(PagesContext), job.module, job.name);
@@ -15,7 +14,7 @@ function JobEntry({ job }: { job: Job }) {
     <div class={`entry brief ${moodOf(job)}`} role="listitem">
       <div class="bar apart">
         <p><a href={link}><b>{job.title || job.id}</b></a> <JobBadge job={job} /></p>
-        <small class="faint">{[job.module, ...progressOf(job)].join(' · ')}</small>
+        <small class="faint">{[job.module, ...job.finished ? [] : progressOf(job)].join(' · ')}</small>
       </div>
       <JobMeter job={job} />
       {note && <small title={note}>{note}</small>}
@@ -36,11 +35,12 @@ function EventEntry({ message, progress }: ProgressEvents[string]) {
   );
 }
 
-/** The unfinished jobs of all modules, with those that need attention first, and the other progress events of 'ceph -s'. */
+/** The unfinished jobs of all modules, the most urgent first, then the failed ones and the other progress events of 'ceph -s'. */
 export function ClusterJobs({ events }: { events: ProgressEvents }) {
   const [reply, problem] = useLive<{ output: Job[] }>('command/module/job/ls', 5, ['health']);
-  const jobs = (reply?.output ?? []).filter((job) => !job.finished)
-    .sort((one, other) => URGENCY.indexOf(moodOf(one)) - URGENCY.indexOf(moodOf(other)));
+  const all = reply?.output ?? [];
+  const failed = all.filter((job) => job.status === 'failed').sort(newestFirst);
+  const jobs = [...all.filter((job) => !job.finished).sort(byUrgency), ...failed];
   const entries = [
     ...jobs.map((job) => <JobEntry key={`job/${job.module}/${job.id}`} job={job} />),
     ...Object.entries(events).filter(([id]) => !id.startsWith('job/')).map(([id, event]) => <EventEntry key={id} {...event} />),

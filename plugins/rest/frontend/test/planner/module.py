@@ -86,6 +86,8 @@ class Module(MgrModule):
             return JobStep.blocked("no room for <b>1.2f</b>")
         if job.key == "node-004":
             return JobStep.blocked("no room for PG 1.2f")
+        if job.key == "node-006":
+            return JobStep.failed("node-006 has no OSDs")
         if job.key == "node-005":
             raise OSError("cannot reach <b>node-005</b>")
         return JobStep.next(progress=0.4, message="112 PGs left")
