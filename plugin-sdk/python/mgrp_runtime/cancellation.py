@@ -8,8 +8,8 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Callable
 
-# The host reports the timeout to the caller, so its timer must expire first.
-_DEADLINE_SLACK_SECONDS = 0.1
+# The host reports the timeout to the caller, so its timer should expire first. It refuses new calls until the late one has ended.
+_DEADLINE_SLACK_SECONDS = 0.02
 
 
 class Cancellation:
