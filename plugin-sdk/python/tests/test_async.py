@@ -81,6 +81,14 @@ class Module(MgrModule):
         await self.change()
         await self.hang("tick")
 
+    @mgrp.job(cleanup="undo")
+    async def walk(self, job):
+        await self.evaluate(job.state)
+        return mgrp.JobStep.done("walked")
+
+    async def undo(self, job):
+        await self.see("undo")
+
     async def evaluate(self, code):
         result = eval(code, dict(globals(), self=self))
         return await result if asyncio.iscoroutine(result) else result
@@ -248,6 +256,19 @@ class Handlers(AsyncCase):
             self.runner.notify("cancel", {"id": number})
             self.saw("the end of " + what)
         self.assertEqual(self.runner.wait_answer(schedule)["error"]["data"]["errno"], -errno.ECANCELED)
+
+    def test_the_steps_of_a_job_are_awaited_and_can_be_cancelled(self):
+        def step(code, cleanup=False):
+            return {"job": {"name": "walk", "id": "walk/a", "key": "a", "state": code}, "cleanup": cleanup}
+
+        self.assertEqual(self.runner.call("job", step("self.change()"))["message"], "walked")
+        self.assertEqual(self.cluster.changes, [{"trigger": "job"}])
+        number = self.runner.begin("job", step("self.hang('step')"))
+        self.saw("step")
+        self.runner.notify("cancel", {"id": number})
+        self.assertEqual(self.runner.wait_answer(number)["error"]["data"]["errno"], -errno.ECANCELED)
+        self.runner.call("job", step("", cleanup=True))
+        self.saw("undo")
 
     def test_a_call_that_could_wait_for_the_loop_fails_at_once_and_works_in_a_thread(self):
         self.cluster.remotes["other.add"] = lambda: 3
