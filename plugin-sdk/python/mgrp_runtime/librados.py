@@ -1,4 +1,4 @@
-"""The module's client of the cluster itself: librados, logged in as the manager."""
+"""The module's client of the cluster itself: librados, with the key that the host names."""
 
 from __future__ import annotations
 

@@ -75,6 +75,9 @@ public sealed partial class MonitorClient : IAsyncDisposable
 
     public ClusterMaps Maps => _listeners.Maps;
 
+    /// <summary>This client's address as a monitor last saw it; null before the first connection.</summary>
+    public EntityAddress? FindOwnAddress() => _links.OwnAddress;
+
     /// <inheritdoc cref="MonitorListeners.HasSession"/>
     public bool HasSession() => _listeners.HasSession;
 

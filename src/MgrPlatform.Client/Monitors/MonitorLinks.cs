@@ -16,6 +16,8 @@ internal sealed class MonitorLinks(MessengerEndpoint endpoint, Func<MonitorClien
 {
     private readonly Dictionary<int, PeerConnection> _open = [];
 
+    public EntityAddress? OwnAddress { get; private set; }
+
     public void Open(MonitorClientEffect.Open wanted, MonitorClientOptions options)
     {
         var login = new LoginAuthenticator(NewLogin(options, wanted.Method, wanted.Earlier));
@@ -64,6 +66,7 @@ internal sealed class MonitorLinks(MessengerEndpoint endpoint, Func<MonitorClien
     public ValueTask OnReadyAsync(PeerConnection connection)
     {
         var attempt = (Attempt)connection.Tag!;
+        OwnAddress = connection.Peer?.OwnAddress ?? OwnAddress;
         return post(new MonitorClientInput.ConnectionOpened(attempt.Connection, attempt.Login.GlobalId, attempt.Login.Tickets));
     }
 

@@ -8,6 +8,7 @@ using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Placement;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Backend;
 
@@ -45,6 +46,11 @@ public sealed class ManagerBackend(
     public Func<bool> SessionCheck { get; init; } = static () => false;
 
     public bool HasMonitorSession => SessionCheck();
+
+    /// <summary>Implements <see cref="OwnAddress"/>.</summary>
+    public Func<EntityAddress?> AddressSource { get; init; } = static () => null;
+
+    public ClientAddress? OwnAddress => AsClient(AddressSource());
 
     /// <summary>Implements <see cref="DescribeCommandsAsync"/>.</summary>
     public Func<CommandTarget, CancellationToken, Task<CommandTable?>> Descriptions { get; init; } =
@@ -176,9 +182,23 @@ public sealed class ManagerBackend(
         UrisChanged?.Invoke(_uris);
     }
 
+    public bool IsDaemonAddress(ClientAddress address)
+    {
+        var services = state.ServiceMap?.Services.Values.SelectMany(static service => service.Daemons.Values) ?? [];
+
+        // The clients of this manager are those of its modules, which the module host knows.
+        var managerClients = state.MgrMap is { } map && map.ActiveName != Identity.ManagerId ? map.ClientAddresses : [];
+        return address == OwnAddress
+            || services.Any(daemon => AsClient(daemon.Address) == address)
+            || managerClients.SelectMany(static client => client.Addresses).Any(other => AsClient(other) == address);
+    }
+
     public void SetClients(ImmutableArray<ModuleClient> clients) => ClientsChanged?.Invoke(clients);
 
     public void ReportModules(ImmutableArray<ModuleReport> modules) => ModulesReported?.Invoke(modules);
+
+    private static ClientAddress? AsClient(EntityAddress? address) =>
+        address?.EndPoint is { } endPoint ? new ClientAddress(endPoint.Address, address.Nonce) : null;
 
     private static ClusterPlacement CreatePlacement(ClusterState state, DaemonStateIndex daemons, OsdSettingsSource settings) =>
         new(state.OsdMaps, () => state.Statistics(), () => state.IsStale())

@@ -64,6 +64,7 @@ internal static class SidecarServices
                 ? throw new CommandException(Errno.NotSupported, "'mgrp run' exits after one command; use 'mgrp sidecar' or the manager")
                 : Task.FromResult<uint?>(settings.Value.Term),
             SessionCheck = () => source.Value.HasMonitorSession,
+            AddressSource = () => source.Value.OwnAddress,
             Descriptions = (target, cancellationToken) => source.Value.DescribeCommandsAsync(target, cancellationToken),
             KeySender = new DeferredSender<LocalSettings>(settings),
             Preparation = (name, cancellationToken) => PrepareAsync(source.Value, options, name, cancellationToken),

@@ -71,6 +71,7 @@ internal static class TermServices
         {
             ActiveCheck = s.Get<TermFence>().ConfirmActiveAsync,
             SessionCheck = s.Get<MonitorClient>().HasSession,
+            AddressSource = s.Get<MonitorClient>().FindOwnAddress,
             Descriptions = s.Get<DescriptionCache>().FindAsync,
             Preparation = new MonitorProbeDocument(s.Get<ClusterState>(), s.Get<MonitorClient>().ProbeAsync).PrepareAsync,
         })

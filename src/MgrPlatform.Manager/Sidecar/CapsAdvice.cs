@@ -35,7 +35,12 @@ internal static class CapsAdvice
     {
         var tell = CommandCatalog.MonitorTell.Declarations.Select(static command => command.Prefix).Where(manifest.AllowsCommand);
         var grants = Grants(CommandCatalog.Monitor, manifest, daemonType == "mon" ? tell : []);
-        return manifest.Rados ? $"{grants}, {RadosLogin.ReaderGrant}" : grants;
+        return manifest switch
+        {
+            { RadosWrite: true } => $"{grants}, {RadosLogin.ReaderGrant}, {RadosLogin.WriterGrants}",
+            { Rados: true } => $"{grants}, {RadosLogin.ReaderGrant}",
+            _ => grants,
+        };
     }
 
     // Ceph matches whole commands, while a manifest's entry also covers those that begin with it.

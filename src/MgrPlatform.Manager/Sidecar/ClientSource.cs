@@ -9,6 +9,7 @@ using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
 using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Threading;
+using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Sidecar;
@@ -78,6 +79,8 @@ internal sealed class ClientSource : IClusterSource
 
     /// <summary>A session that is open but no longer delivers digests does not count.</summary>
     public bool HasMonitorSession => _client.Monitors.HasSession() && !_areMonitorsSilent;
+
+    public EntityAddress? OwnAddress => _client.Monitors.FindOwnAddress();
 
     public string? StaleReason
     {

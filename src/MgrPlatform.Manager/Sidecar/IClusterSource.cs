@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Sidecar;
 
@@ -12,6 +13,9 @@ internal interface IClusterSource : IAsyncDisposable
 
     /// <inheritdoc cref="IModuleBackend.HasMonitorSession"/>
     bool HasMonitorSession => true;
+
+    /// <inheritdoc cref="IModuleBackend.OwnAddress"/>
+    EntityAddress? OwnAddress => null;
 
     /// <summary>Faults when the source no longer follows the cluster.</summary>
     Task Running { get; }

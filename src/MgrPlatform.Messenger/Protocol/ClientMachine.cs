@@ -210,7 +210,10 @@ public sealed class ClientMachine(
         _session.Resume(receivedByPeer: 0);
         BecomeReady(
             _session,
-            new PeerEntity(options.PeerType, ident.Addresses, ident.Supported & Self.Supported, ident.GlobalId, _auth!.Mode, null),
+            new PeerEntity(options.PeerType, ident.Addresses, ident.Supported & Self.Supported, ident.GlobalId, _auth!.Mode, null)
+            {
+                OwnAddress = _ourAddresses.Legacy,
+            },
             effects);
     }
 

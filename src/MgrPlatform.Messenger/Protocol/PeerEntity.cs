@@ -17,6 +17,9 @@ public sealed record PeerEntity(
     /// <summary>The source IP address of an accepted connection. Null if <see cref="Addresses"/> was not declared by the peer.</summary>
     public IPAddress? SourceIp { get; init; }
 
+    /// <summary>The address under which a server knows this end of the connection. Null if the peer is the client.</summary>
+    public EntityAddress? OwnAddress { get; init; }
+
     /// <summary>The peer's address, with the IP address that its connection really comes from.</summary>
     public EntityAddress SocketAddress => SourceIp is null
         ? Addresses.Legacy

@@ -111,9 +111,9 @@ public static class HostServices
         .AddFeature(static s => new ChangeCalls(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(),
             s.Get<CallerSessions>(), s.Get<ActionGate>(), s.Get<ActionTriggers>(), s.Get<ModuleRegistry>(), s.Get<TransactionWaits>()))
-        .AddScoped(static s => new ReaderKeys(s.Get<HostEnvironment>(), s.Get<RunFolder>()))
+        .AddScoped(static s => new ModuleKeys(s.Get<HostEnvironment>(), s.Get<RunFolder>()))
         .AddFeature(static s => new RadosCalls(
-            s.Get<HostEnvironment>(), s.Get<ModuleClients>(), s.Get<ModuleModes>(), s.Get<ReaderKeys>(), s.Get<RunFolder>()))
+            s.Get<HostEnvironment>(), s.Get<ModuleClients>(), s.Get<ModuleModes>(), s.Get<ModuleKeys>(), s.Get<RunFolder>()))
         .AddFeature(static s => new ListenCalls(s.Get<ModuleDirectory>()))
         .AddFeature(static _ => new TemplateCall());
 

@@ -14,7 +14,7 @@ internal sealed class ManagerProcess : IAsyncDisposable
 
     private ManagerProcess(RealCluster cluster, MgrpManagerSetup setup, IEnumerable<string> more)
     {
-        (_cluster, Name) = (cluster, setup.Name);
+        (_cluster, Name, Keyring) = (cluster, setup.Name, setup.Keyring);
         Plugins = Directory.CreateDirectory(Path.Combine(setup.Folder, "plugins")).FullName;
         _children.Start(Name, MgrpProgram.StartInfo(Mgrp, [.. setup.Arguments, "--plugin-path", Plugins, .. more]));
     }
@@ -24,6 +24,8 @@ internal sealed class ManagerProcess : IAsyncDisposable
         .Single(static attribute => attribute.Key == "MgrpAssembly").Value!;
 
     public string Name { get; }
+
+    public string Keyring { get; }
 
     /// <summary>A folder of plugins that the test may change.</summary>
     public string Plugins { get; }

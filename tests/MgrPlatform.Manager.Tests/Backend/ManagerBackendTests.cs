@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using System.Text;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
@@ -7,7 +8,9 @@ using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.Wire.Maps.Service;
 using MgrPlatform.Wire.Messages.Mon;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Tests.Backend;
 
@@ -15,19 +18,35 @@ public sealed class ManagerBackendTests
 {
     private readonly ScriptedSender _sender = new();
     private readonly FixedTime _time = new();
+    private readonly ClusterState _state = new(new RunningOptions());
     private readonly ManagerBackend _backend;
     private readonly List<BackendEvent> _events = [];
 
     public ManagerBackendTests()
     {
-        var state = new ClusterState(new RunningOptions());
         _backend = new ManagerBackend(
             new ClusterIdentity("y", Guid.Empty, "", "pacific"),
-            state,
+            _state,
             new DaemonStateIndex(new ServiceRegistry()),
             _sender,
-            _time);
+            _time)
+        {
+            AddressSource = static () => Address(1),
+        };
         _backend.Subscribe(_events.Add);
+    }
+
+    [Theory]
+    [InlineData("x", new uint[] { 1, 2, 3 })]
+    [InlineData("y", new uint[] { 1, 2 })]
+    public void The_addresses_of_daemons_are_its_own_the_services_and_the_clients_of_another_manager(string active, uint[] nonces)
+    {
+        var texts = ImmutableDictionary<string, string>.Empty;
+        var gateways = new Service(new Dictionary<string, ServiceDaemon> { ["a"] = new(1, Address(2), 1, default, texts, texts) }, "");
+        _state.Apply(new MonitorEvent.ServiceMapChanged(new(1, default, new Dictionary<string, Service> { ["rgw"] = gateways })), []);
+        _state.Apply(new MonitorEvent.MgrMapChanged(new() { ActiveName = active, ClientAddresses = [new([Address(3)])] }), []);
+
+        Assert.Equal(nonces, ((uint[])[1, 2, 3, 4]).Where(nonce => _backend.IsDaemonAddress(new(IPAddress.Loopback, nonce))));
     }
 
     [Fact]
@@ -164,6 +183,8 @@ public sealed class ManagerBackendTests
 
     private static ImmutableSortedDictionary<string, HealthCheck> Check(string code, HealthSeverity severity, string detail) =>
         ImmutableSortedDictionary<string, HealthCheck>.Empty.Add(code, new HealthCheck(severity, "", 1, [detail]));
+
+    private static EntityAddress Address(uint nonce) => new(EntityAddressType.Any, nonce, new IPEndPoint(IPAddress.Loopback, 0));
 
     private void SetPlace(string place) => _backend.Keys.Apply(
         new MonitorEvent.ConfigChanged(new Dictionary<string, string> { ["mgr/hello/place"] = place, ["debug_ms"] = "1" }));

@@ -108,7 +108,7 @@ public sealed class ManifestReaderTests
     [InlineData(
         "\"capabilities\": {\"documets\": []}",
         "capabilities.documets: unknown field; valid fields are documents, commands, store, remote, options, "
-        + "health, progress, cluster_log, rados, call_routes")]
+        + "health, progress, cluster_log, rados, rados_write, call_routes")]
     [InlineData("\"limits\": 5", "limits: must be an object")]
     [InlineData("\"store_version\": 0", "store_version: must be a whole number from 1 to 2147483647")]
     [InlineData("\"store_version\": \"2\"", "store_version: must be a whole number from 1 to 2147483647; remove the quotes")]

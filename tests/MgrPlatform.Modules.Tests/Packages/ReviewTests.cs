@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Catalog;
@@ -51,6 +52,23 @@ public sealed class ReviewTests
         Assert.StartsWith("mgr.x.rest may not use --no-data-copy", refused.Status, StringComparison.Ordinal);
         await host.AskAsync("module rollback hello --grant --from 2.0.0");
         Assert.Equal("1.0.0", await host.AskAsync("hello"));
+    }
+
+    [Fact]
+    public async Task Writing_through_librados_is_listed_and_an_upgrade_that_adds_it_needs_grant()
+    {
+        const string Reads = """ "capabilities": {"rados": true}, "sandbox": {"network": {"connect": "*"}} """;
+        await using var host = await PackageHost.StartAsync();
+        host.Grants = false;
+        var writer = host.Package("2.0.0", fields: Reads.Replace("rados", "rados_write", StringComparison.Ordinal));
+        Assert.Contains("rados_write", await host.AskAsync("module install --dry-run", writer), StringComparison.Ordinal);
+        await host.AskAsync("module install", host.Package("1.0.0", fields: Reads));
+
+        await host.RefusesAsync("module upgrade hello", writer, "--grant\nChanges from 1.0.0:\n  + rados_write");
+
+        Assert.EndsWith("1.0.0:\n  + rados_write", await host.AskAsync("module upgrade hello --grant", writer), StringComparison.Ordinal);
+        var info = JsonElement.Parse(await host.AskAsync("module info hello --format json"));
+        Assert.True(ModuleAccess.FromInfo(info)!.Capabilities is { Rados: true, RadosWrite: true });
     }
 
     [Theory]

@@ -35,6 +35,8 @@ public sealed class MemoryBackend : IModuleBackend
 
     public ImmutableArray<ModuleClient> Clients { get; private set; } = [];
 
+    public ClientAddress? OwnAddress { get; set; }
+
     public ImmutableArray<ModuleReport> Reported { get; private set; } = [];
 
     /// <summary>What the host gets for its next report; null for none.</summary>

@@ -100,6 +100,12 @@ public interface IModuleBackend : IClusterStore
     /// <summary>Publishes a module's URI for <c>mgr services</c>. Null withdraws it.</summary>
     void SetServiceUri(string module, string? uri);
 
+    /// <summary>The address of the host's own connection to the monitors, as they see it; null before the first one.</summary>
+    ClientAddress? OwnAddress => null;
+
+    /// <summary>Whether an address is that of the host, of a daemon in the service map, or of another manager's client.</summary>
+    bool IsDaemonAddress(ClientAddress address) => address == OwnAddress;
+
     /// <summary>Sets the complete list of the modules' own cluster clients. They are blocklisted on failover.</summary>
     void SetClients(ImmutableArray<ModuleClient> clients);
 

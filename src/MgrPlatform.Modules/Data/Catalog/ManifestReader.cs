@@ -244,7 +244,11 @@ public static partial class ManifestReader
 
             RefuseUnknown(
                 section, "capabilities.",
-                ["documents", "commands", "store", "remote", "options", "health", "progress", "cluster_log", "rados", "call_routes"]);
+                [
+                    "documents", "commands", "store", "remote", "options", "health", "progress", "cluster_log", "rados", "rados_write",
+                    "call_routes",
+                ]);
+            var radosWrite = Flag(section, "rados_write");
             return new PluginCapabilities
             {
                 Documents = Names(section, "documents"),
@@ -255,7 +259,8 @@ public static partial class ManifestReader
                 Health = Flag(section, "health"),
                 Progress = Flag(section, "progress"),
                 ClusterLog = Flag(section, "cluster_log"),
-                Rados = Flag(section, "rados"),
+                Rados = Flag(section, "rados") || radosWrite,
+                RadosWrite = radosWrite,
                 CallRoutes = Flag(section, "call_routes"),
             };
         }

@@ -19,6 +19,7 @@ public sealed record PluginCapabilities
         Progress = true,
         ClusterLog = true,
         Rados = true,
+        RadosWrite = true,
         CallRoutes = true,
     };
 
@@ -40,8 +41,11 @@ public sealed record PluginCapabilities
 
     public bool ClusterLog { get; init; }
 
-    /// <summary>It may be a client of the cluster itself, with the manager's key.</summary>
+    /// <summary>It may be a client of the cluster itself: with the host's key, or in a sandbox with a read-only one.</summary>
     public bool Rados { get; init; }
+
+    /// <summary>Its client gets the module's own key for writing instead. A manifest with this also has <see cref="Rados"/>.</summary>
+    public bool RadosWrite { get; init; }
 
     /// <summary>It may call the HTTP routes of every module, in the name of any caller.</summary>
     public bool CallRoutes { get; init; }
@@ -79,6 +83,7 @@ public sealed record PluginCapabilities
         ("progress", null) => Progress,
         ("cluster_log", null) => ClusterLog,
         ("rados", null) => Rados,
+        ("rados_write", null) => RadosWrite,
         ("call_routes", null) => CallRoutes,
         _ => false,
     };

@@ -23,8 +23,9 @@ internal sealed partial class SandboxReader(List<string> problems)
             return "\"isolation\": \"shared\" runs the module in one process with others, and the kernel confines only whole processes";
         }
 
+        var capability = manifest.Capabilities.RadosWrite ? "rados_write" : "rados";
         return manifest.Capabilities is { Rados: true, IsUnrestricted: false } && sandbox is { UnlessOption: null, Connect.IsEmpty: true }
-            ? "the capability \"rados\" needs the grant \"network\": {\"connect\": \"*\"} to reach the daemons"
+            ? $"the capability \"{capability}\" needs the grant \"network\": {{\"connect\": \"*\"}} to reach the daemons"
             : null;
     }
 

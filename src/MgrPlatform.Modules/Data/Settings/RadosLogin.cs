@@ -14,6 +14,13 @@ public sealed record RadosLogin(string Name, string Cluster, string? Configurati
     /// <summary>The monitor capability with which a sidecar can fetch those keys, and no others.</summary>
     public const string ReaderGrant = $"allow command \"auth get\" with entity prefix {ReaderPrefix}";
 
+    /// <summary>The same for a key that can write. A sidecar that may fetch the read-only keys must not get these with them.</summary>
+    public const string WriterPrefix = "client.mgrp-writer.";
+
+    /// <summary>The monitor capabilities with which a sidecar can fetch the keys that write, and fence their clients.</summary>
+    public const string WriterGrants =
+        $"allow command \"auth get\" with entity prefix {WriterPrefix}, allow command \"osd blocklist\" with blocklistop=add";
+
     /// <summary>The ceph.conf as the host has read it. It may contain a key.</summary>
     public ReadOnlyMemory<byte> ConfigurationContent { get; init; }
 

@@ -101,7 +101,7 @@ internal sealed class ActionCommands(HostEnvironment env, ModuleDirectory module
     {
         var wasObserved = modes.IsObserved(agent.Name);
         await modes.ActAsync(agent.Name, cancellationToken);
-        var hasReaderKey = modes.Logins.HasRun(agent.Name, withHostKey: false);
+        var hasReaderKey = modes.Logins.HasRun(agent.Name, canWrite: false);
         if (hasReaderKey || (wasObserved && agent.State is ModuleState.Failed or ModuleState.Unsupported))
         {
             agent.Post(new ModuleInput.Reload()); // Only a new run gets another key, and the mode may have caused the failure.

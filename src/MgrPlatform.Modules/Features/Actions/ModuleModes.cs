@@ -161,7 +161,7 @@ internal sealed class ModuleModes(IModuleBackend backend, ModuleClients clients,
     private string? FindConnection(string module)
     {
         var obstacle = Obstacle(module, "it is connected now");
-        if (Logins.HasRun(module, withHostKey: true))
+        if (Logins.HasRun(module, canWrite: true))
         {
             return $"{obstacle}; run 'ceph mgr module disable {module}', repeat this command, and enable the module again";
         }

@@ -1,34 +1,34 @@
 namespace MgrPlatform.Modules.Features.Actions;
 
-/// <summary>Which key each unconfined run got for librados. A run keeps that key until it exits. Thread-safe.</summary>
+/// <summary>The librados keys of the runs whose key depends on the mode. A run keeps its key until it exits. Thread-safe.</summary>
 internal sealed class RunLogins
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<(string Module, int Run), bool> _hasHostKey = [];
+    private readonly Dictionary<(string Module, int Run), RadosKey> _keys = [];
 
-    /// <param name="isObserved">Called under the lock, so that a change of mode either applies here or finds this grant.</param>
-    public bool TryGrantHostKey(string module, int run, Func<bool> isObserved)
+    /// <param name="choose">Called under the lock, so that a change of mode either applies here or finds this grant.</param>
+    public RadosKey Grant(string module, int run, Func<RadosKey> choose)
     {
         lock (_lock)
         {
-            _hasHostKey.TryAdd((module, run), !isObserved());
-            return _hasHostKey[(module, run)];
+            _keys.TryAdd((module, run), choose());
+            return _keys[(module, run)];
         }
     }
 
-    public bool IsReader(string module, int run)
+    public RadosKey? Find(string module, int run)
     {
         lock (_lock)
         {
-            return _hasHostKey.TryGetValue((module, run), out var hasHostKey) && !hasHostKey;
+            return _keys.TryGetValue((module, run), out var key) ? key : null;
         }
     }
 
-    public bool HasRun(string module, bool withHostKey)
+    public bool HasRun(string module, bool canWrite)
     {
         lock (_lock)
         {
-            return _hasHostKey.Any(login => login.Key.Module == module && login.Value == withHostKey);
+            return _keys.Any(login => login.Key.Module == module && (login.Value != RadosKey.Reader) == canWrite);
         }
     }
 
@@ -36,7 +36,7 @@ internal sealed class RunLogins
     {
         lock (_lock)
         {
-            _hasHostKey.Remove((module, run));
+            _keys.Remove((module, run));
         }
     }
 }

@@ -130,6 +130,7 @@ internal sealed class ModuleCommands(
                     ["progress"] = plugin.Capabilities.Progress,
                     ["cluster_log"] = plugin.Capabilities.ClusterLog,
                     ["rados"] = plugin.Capabilities.Rados,
+                    ["rados_write"] = plugin.Capabilities.RadosWrite,
                     ["call_routes"] = plugin.Capabilities.CallRoutes,
                 };
             json["sandbox"] = new SandboxStatus(agent, plugin, sandboxes).ToJson();

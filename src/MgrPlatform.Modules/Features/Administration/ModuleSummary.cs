@@ -112,6 +112,7 @@ internal sealed class ModuleSummary(
             ("progress:", granted.Progress ? "yes" : ""),
             ("cluster_log:", granted.ClusterLog ? "yes" : ""),
             ("rados:", granted.Rados ? "yes" : ""),
+            ("rados_write:", granted.RadosWrite ? "yes" : ""),
             ("call_routes:", granted.CallRoutes ? "yes" : ""),
         ];
 

@@ -16,7 +16,7 @@ using static MgrPlatform.Modules.Data.Basics.CallParameters;
 namespace MgrPlatform.Modules.Features.Calls;
 
 /// <summary>Clients of the cluster that a module has itself.</summary>
-internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, ModuleModes modes, ReaderKeys readerKeys, RunFolder runFolder)
+internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, ModuleModes modes, ModuleKeys keys, RunFolder runFolder)
     : IHostFeature
 {
     public void Register(FeatureRegistry registry)
@@ -26,26 +26,42 @@ internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, Mod
         registry.Calls.AddPlanned("register_client", CallEffect.Connection, Needs.Rados, PlanRegistration);
         registry.Calls.Add("unregister_client", CallEffect.Connection, Needs.Rados, UnregisterClientAsync);
         registry.RunEnded += modes.Logins.Forget;
+        registry.RunEnded += keys.Remove;
     }
 
     private CallPlan PlanLogin(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var host = env.Options.Rados ?? throw new ModuleCallException(
             -Errno.NotSupported, "librados is not available, because this host has no cluster");
+        var key = ChooseKey(caller, Flag(parameters, ConfinedCalls.Marker));
 
         // The runner of a Ceph module asks at every start, for the path of ceph.conf, so a manager refuses only its connection.
-        Task<RpcReply> RunAsync() => LoginAsync(caller, parameters, host, cancellationToken);
-        return caller.Plugin.IsCephPlugin && env.Options.IsSidecar ? new CallPlan.Librados(RunAsync) : new CallPlan.Read(RunAsync);
+        var needsActMode = key == RadosKey.Writer || (caller.Plugin.IsCephPlugin && env.Options.IsSidecar);
+        Task<RpcReply> RunAsync() => LoginAsync(caller, key, host, cancellationToken);
+        return needsActMode ? new CallPlan.Librados(RunAsync) : new CallPlan.Read(RunAsync);
     }
 
     /// <summary>In observe mode, a module with a manifest gets a key that can only read.</summary>
-    private async Task<RpcReply> LoginAsync(
-        ModuleCalls caller, JsonElement parameters, RadosLogin host, CancellationToken cancellationToken)
+    private RadosKey ChooseKey(ModuleCalls caller, bool isConfined)
     {
         var module = caller.Agent.Name;
-        var getsHostKey = !Flag(parameters, ConfinedCalls.Marker)
-            && (caller.Plugin.IsCephPlugin || modes.Logins.TryGrantHostKey(module, caller.Run, () => modes.IsObserved(module)));
-        var login = getsHostKey ? WithReadableConfiguration(host) : await readerKeys.LoginAsync(module, host, cancellationToken);
+        var inActMode = caller.Plugin switch
+        {
+            // Also without a sandbox, so that it stays within its pools.
+            { IsCephPlugin: false, Capabilities.RadosWrite: true } => RadosKey.Writer,
+            _ when isConfined => RadosKey.Reader,
+            _ => RadosKey.Host,
+        };
+        return inActMode == RadosKey.Reader || caller.Plugin.IsCephPlugin
+            ? inActMode
+            : modes.Logins.Grant(module, caller.Run, () => modes.IsObserved(module) ? RadosKey.Reader : inActMode);
+    }
+
+    private async Task<RpcReply> LoginAsync(ModuleCalls caller, RadosKey key, RadosLogin host, CancellationToken cancellationToken)
+    {
+        var login = key == RadosKey.Host
+            ? WithReadableConfiguration(host)
+            : await keys.LoginAsync(caller, key, host, cancellationToken);
         return new RpcReply(writer =>
         {
             writer.WriteString("name", login.Name);
@@ -68,7 +84,8 @@ internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, Mod
     private CallPlan PlanRegistration(ModuleCalls caller, JsonElement parameters, CancellationToken _)
     {
         caller.UsesStorage = true;
-        if (Flag(parameters, ConfinedCalls.Marker) || modes.Logins.IsReader(caller.Agent.Name, caller.Run))
+        var key = modes.Logins.Find(caller.Agent.Name, caller.Run);
+        if (key == RadosKey.Reader || (key != RadosKey.Writer && Flag(parameters, ConfinedCalls.Marker)))
         {
             // A reader needs no fencing, and must not be able to have an address of its choice blocklisted.
             return CallPlan.Reply(default);
@@ -77,7 +94,13 @@ internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, Mod
         // The runner closes a connection that it cannot register, before the module gets it.
         return new CallPlan.Librados(async () =>
         {
-            await clients.AddAsync(caller.Agent.Name, caller.Run, Client(caller, parameters), Flag(parameters, "replace"));
+            var client = Client(caller, parameters);
+            if (key == RadosKey.Writer)
+            {
+                ClientCheck.Require(client, env.Backend, clients.OfOthers(caller.Agent.Name));
+            }
+
+            await clients.AddAsync(caller.Agent.Name, caller.Run, client, Flag(parameters, "replace"));
             return default;
         });
     }

@@ -44,6 +44,7 @@ public sealed record ModuleAccess(string Version, PluginCapabilities Capabilitie
             Progress = Flag("progress"),
             ClusterLog = Flag("cluster_log"),
             Rados = Flag("rados"),
+            RadosWrite = Flag("rados_write"),
             CallRoutes = Flag("call_routes"),
         };
         var declared = Member(Member(info, "sandbox") ?? default, "declared");
@@ -71,6 +72,7 @@ public sealed record ModuleAccess(string Version, PluginCapabilities Capabilitie
             .. Beyond("progress", own.Progress, known.Progress),
             .. Beyond("cluster_log", own.ClusterLog, known.ClusterLog),
             .. Beyond("rados", own.Rados, known.Rados),
+            .. Beyond("rados_write", own.RadosWrite, known.RadosWrite),
             .. Beyond("call_routes", own.CallRoutes, known.CallRoutes),
         ];
         return [.. lines.Distinct().Select(ModuleText.OneLine)];

@@ -6,8 +6,23 @@ namespace MgrPlatform.Modules.Runs.Processes;
 /// <summary>The files that the host writes for modules' librados clients. They are removed with the host's run folder.</summary>
 internal static class RadosFiles
 {
-    /// <summary>Creates the folder for a module's own key. The module's sandbox can read it.</summary>
-    public static string EnsureFolder(string runFolder, string module) => PrivateFolder.Ensure(Path.Combine(runFolder, $"{module}.rados"));
+    private const string Suffix = ".rados";
+
+    /// <summary>The folder for a module's own key. Each run has one, because a later run may not have the right to that key.</summary>
+    public static string FolderOf(string runFolder, string module, int run) => Path.Combine(runFolder, $"{module}.{run}{Suffix}");
+
+    /// <summary>Creates that folder, empty, so that a run's sandbox can get a rule for it.</summary>
+    /// <param name="runDirectory">The directory of the run's socket.</param>
+    public static string CreateFolder(string runDirectory)
+    {
+        var folder = runDirectory + Suffix;
+        if (Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true); // A module that is installed again repeats its run numbers.
+        }
+
+        return PrivateFolder.Ensure(folder);
+    }
 
     /// <summary>Replaces a file atomically, because another run may be reading it.</summary>
     /// <returns>The file's path.</returns>

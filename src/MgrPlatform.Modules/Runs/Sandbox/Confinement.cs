@@ -129,7 +129,7 @@ public sealed class Confinement
         Rules.AllowReading([_links.CreateDiskFolder(runDirectory)], mayExecute: false);
         if (Plugin.Manifest is { Capabilities.Rados: true })
         {
-            Rules.AllowReading([RadosFiles.EnsureFolder(Path.GetDirectoryName(runDirectory)!, Plugin.Name)], mayExecute: false);
+            Rules.AllowReading([RadosFiles.CreateFolder(runDirectory)], mayExecute: false);
         }
 
         Metadata = new MetadataBroker([data, .. Sandbox.Write.Paths]);

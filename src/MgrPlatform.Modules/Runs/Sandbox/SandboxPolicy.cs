@@ -73,7 +73,7 @@ internal sealed record SandboxPolicy(OperatorSandbox Operator)
         {
             var refusal = manifest.IsConfinedByDefault
                 ? $"it runs in a sandbox, and {conflict}. Add that to \"sandbox\" in {PluginManifest.FileName}. If it writes through "
-                    + $"librados, set \"sandbox\": false instead, or run 'ceph config set mgr {key} off'"
+                    + $"librados, also add the capability \"rados_write\". To run it without a sandbox, use 'ceph config set mgr {key} off'"
                 : $"{key} cannot be enforced, because {conflict}; remove it with 'ceph config rm mgr {key}'";
             return policy with { Refusal = refusal };
         }

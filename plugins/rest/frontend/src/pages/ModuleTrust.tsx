@@ -17,7 +17,8 @@ const CAPABILITIES: Record<string, string> = {
   documents: 'Reads', commands: 'Sends', store: 'Stores keys', remote: 'Calls', options: 'Uses the options of',
   health: 'Raises health checks', progress: 'Reports progress', cluster_log: 'Writes to the cluster log',
   call_routes: "Calls other modules' routes",
-  rados: "Connects with librados, using the manager's key unless it is sandboxed or observed",
+  rados: "Connects with librados, using the manager's key unless it is sandboxed, observed or has its own key",
+  rados_write: 'Writes with librados, using its own key for the pools and paths that the operator has chosen',
 };
 
 function Fact({ title, children }: { title: string; children: ComponentChildren }) {

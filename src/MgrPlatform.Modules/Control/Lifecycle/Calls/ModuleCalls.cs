@@ -68,7 +68,7 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
             throw new ModuleCallException(-Errno.NotSupported, refusal);
         }
 
-        // The sandbox replaces the parameters of some calls with its marker, which the module has not sent.
+        // The sandbox adds its marker to the parameters of some calls, which the module has not sent.
         if (parameters.ValueKind != JsonValueKind.Object || !Flag(parameters, ConfinedCalls.Marker))
         {
             agent.Log.UnknownMembers.CheckParameters(method, parameters);

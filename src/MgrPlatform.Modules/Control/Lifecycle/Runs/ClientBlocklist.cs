@@ -22,8 +22,10 @@ internal static class ClientBlocklist
     public static async Task<CommandResult?> AddAsync(
         IEnumerable<ModuleClient> clients, IModuleBackend backend, TimeProvider time, CancellationToken cancellationToken)
     {
+        var addresses = clients.SelectMany(static client => client.SplitAddresses()).Where(IsOneClient).Distinct();
+
         // All at once, so that they share their OSD map epochs.
-        var results = await Task.WhenAll(clients.SelectMany(AddressesOf).Where(IsOneClient).Distinct().Select(SendAsync));
+        var results = await Task.WhenAll(addresses.Select(SendAsync));
         return Array.Find(results, static result => !result.IsSuccess);
 
         async Task<CommandResult> SendAsync(string address)
@@ -40,9 +42,6 @@ internal static class ClientBlocklist
             }
         }
     }
-
-    private static string[] AddressesOf(ModuleClient client) =>
-        client.Addresses is ['[', 'v', .., ']'] list ? list[1..^1].Split(',') : [client.Addresses];
 
     /// <summary>An entry without a nonce would block every client on the manager's host.</summary>
     private static bool IsOneClient(string address) =>

@@ -70,6 +70,9 @@ internal sealed class ModuleClients(HostEnvironment env, ModuleDirectory modules
 
     public bool Has(string module) => _clients.Any(known => known.Module == module && known.Run != Exited);
 
+    public IEnumerable<ModuleClient> OfOthers(string module) =>
+        _clients.Where(known => known.Module != module).Select(static known => known.Client);
+
     /// <summary>Completes when no client of an exited run of the module waits to be blocklisted.</summary>
     public Task WhenFenced(string module)
     {

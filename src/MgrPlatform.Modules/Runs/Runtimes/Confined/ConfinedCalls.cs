@@ -27,7 +27,9 @@ internal sealed class ConfinedCalls(IRpcHandler calls, Confinement confinement) 
             case "get_rados" or "register_client" when confinement.Plugin.IsCephPlugin:
                 throw Deny("connect to the cluster with librados", "in a sandbox, that needs a manifest with the capability \"rados\"");
             case "get_rados" or "register_client":
-                parameters = JsonElement.Parse($$"""{"{{Marker}}": true}""");
+                parameters = parameters.ValueKind == JsonValueKind.Object
+                    ? ConfinedReplies.With(parameters, Marker, static writer => writer.WriteBooleanValue(true))
+                    : JsonElement.Parse($$"""{"{{Marker}}": true}""");
                 break;
             case "set_module_option" when Text(parameters, "name") is var option && ChangesSandbox(Text(parameters, "module"), option):
                 throw Deny($"change the option '{Line(option)}'", "it sets the sandbox or a limit, so only the operator can set it");
