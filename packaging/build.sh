@@ -98,7 +98,7 @@ tree() {
   cp -r "$work/doc" "$2"
   copy_examples "$2/examples"
   packaging/link_manual.py "$2"
-  [ -e "$2/sdk/javascript/vendor/sucrase.js" ] || stop "TypeScript support is missing"
+  [ -e "$2/sdk/javascript/vendor/babel-parser.js" ] || stop "TypeScript support is missing"
   [ -e "$2/plugins/rest/console/console.js" ] || stop "the console is missing"
   rm -f "$2"/*.xml "$2"/sdk/shared/*.{xml,Runner}
   find "$2" -name __pycache__ -prune -exec rm -r {} +

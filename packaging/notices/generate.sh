@@ -11,7 +11,7 @@ shift
 cd "$(dirname "$0")/../.."
 # shellcheck source=../common.sh
 . packaging/common.sh
-sucrase=plugin-sdk/javascript/vendor/LICENSES.txt
+parser=plugin-sdk/javascript/vendor/LICENSES.txt
 console=artifacts/console/licenses.md
 
 # notice KIND [OPTION...]
@@ -46,16 +46,16 @@ machine() {
   [ ! -d "$(sysroot "$1")" ] || sqlite=(--conda "$(sysroot "$1")/libsqlite.json" --without SQLite)
   local assets
   mapfile -t assets < <(find "${sets[@]}" -name project.assets.json)
-  notice "$1" --nuget "${assets[@]}" --bundle "$sucrase" "$console" "${sqlite[@]}"
+  notice "$1" --nuget "${assets[@]}" --bundle "$parser" "$console" "${sqlite[@]}"
 }
 
 tool() {
   portable
-  notice tool --nuget "$work"/{portable,host}/obj/*/project.assets.json --bundle "$sucrase" "$console"
+  notice tool --nuget "$work"/{portable,host}/obj/*/project.assets.json --bundle "$parser" "$console"
 }
 
 sdks() {
-  notice npm --bundle "$sucrase"
+  notice npm --bundle "$parser"
   # NuGet and pip install a library's dependencies as separate packages.
   notice sdk
 }

@@ -95,7 +95,7 @@ internal sealed class ScriptModules(ScriptRun run) : IModuleLoader
         }
 
         var isOurs = !file.StartsWith('/') || file.StartsWith(InSdk("lib/"), StringComparison.Ordinal)
-            || file == InSdk("vendor/sucrase.js");
+            || file == InSdk("vendor/babel-parser.js");
         var code = isOurs ? Parsed.GetOrAdd(file, Wrap)
             : ModuleResolver.IsEsModule(file) ? throw run.Error($"{file} is an ES module: import it", "code", "ERR_REQUIRE_ESM")
             : Wrap(file);

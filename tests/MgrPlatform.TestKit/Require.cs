@@ -32,7 +32,7 @@ public static class Require
     }
 
     public static void TypeScript() => SkipUnless(
-        File.Exists(Path.Combine(AppContext.BaseDirectory, "sdk/javascript/vendor/sucrase.js")),
+        File.Exists(Path.Combine(AppContext.BaseDirectory, "sdk/javascript/vendor/babel-parser.js")),
         "needs TypeScript support, which is built only with npm and Node.js 26 or later");
 
     private static bool ProbeNode()

@@ -39,7 +39,7 @@ function load(url, context, next) {
     return next(url, context);
   }
   const file = fileURLToPath(url);
-  return { format: 'module', source: compile(new TextDecoder().decode(fs.readFileSync(file)), file, url), shortCircuit: true };
+  return { format: 'module', source: compile(new TextDecoder().decode(fs.readFileSync(file)), file), shortCircuit: true };
 }
 
 module.exports = { resolve, load };

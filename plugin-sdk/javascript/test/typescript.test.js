@@ -1,10 +1,15 @@
 'use strict';
 
 const assert = require('node:assert/strict');
+const { execFileSync } = require('node:child_process');
+const fs = require('node:fs');
 const path = require('node:path');
 const { test } = require('node:test');
 const { compile } = require('../lib/typescript.js');
-const { FakeHost } = require('./fake-host.js');
+const expected = require('./corpus/expected.json');
+const { FakeHost, pluginFolder } = require('./fake-host.js');
+
+const CORPUS = path.join(__dirname, 'corpus');
 
 test('TypeScript runs without a build, and stack traces name the sources', async (t) => {
   const host = await FakeHost.running(t, {
@@ -49,8 +54,72 @@ test('An error that only the engine finds has its line too', async (t) => {
   });
 });
 
-test('A namespace is refused, because its code would be dropped', () => {
-  assert.throws(() => compile('\nexport namespace A {\n  start();\n}', '/a.ts'), { stack: /^\/a\.ts:2\n[^]*namespaces are not supported/ });
-  assert.equal(compile('declare namespace A {\n  type B = 1;\n}', '/a.ts').trim(), '');
-  assert.match(compile('const text = `\nnamespace A {\n`;', '/a.ts'), /namespace A/);
+test('The corpus prints what it prints after tsc', async (t) => {
+  const host = await FakeHost.running(t, CORPUS, { initialize: { data_dir: pluginFolder(t, {}) } });
+
+  const outputs = {};
+  for (const program of (await host.command('corpus write')).stdout.split(',')) {
+    const { stdout, stderr } = await host.command({ prefix: 'corpus run', program });
+    outputs[program] = stdout + stderr;
+  }
+
+  assert.deepEqual(outputs, expected);
+});
+
+const skip = process.env.MGRP_CHECK_TYPES !== '1' && 'set MGRP_CHECK_TYPES=1: it installs TypeScript from npm';
+test('The expected output of the corpus is that of the latest tsc', { skip }, (t) => {
+  const recorded = path.join(pluginFolder(t, {}), 'recorded.json');
+
+  execFileSync(process.execPath, [path.join(CORPUS, 'record.mjs'), recorded], { encoding: 'utf8' });
+
+  assert.deepEqual(require(recorded), expected);
+});
+
+test('Every line of the corpus stays where it is', async (t) => {
+  const folder = pluginFolder(t, {});
+  for (const name of (await import('./corpus/programs.mjs')).writePrograms(folder)) {
+    const text = `${fs.readFileSync(path.join(folder, name, 'main.ts'), 'utf8')}\n;last()`;
+    const lineOfLast = (code) => code.split(/\r\n|[\n\r\u2028\u2029]/).findIndex((line) => line.endsWith(';last()'));
+
+    assert.equal(lineOfLast(compile(text, '/a.ts')), lineOfLast(text), name);
+  }
+});
+
+test('What needs a build step is refused with its line', () => {
+  for (const [code, message] of [
+    ['export namespace A\n{ start(); }', /^namespaces with code/],
+    ['namespace A.B { export declare const a: 1; }', /^namespaces with code/],
+    ['@sealed export class A {}', /^decorators/],
+    ['const A = class { @logged a() {} };', /^decorators/],
+    ['class A { @observed declare a: 1; }', /^decorators/],
+    ['class A { constructor(@inject private a = 1) {} }', /^Decorators/],
+    ['const a = <b c="d" />;', /^Unexpected token/],
+    ['export = 1;', /ES module/],
+    ['type B = 1 start();', /^Missing semicolon/],
+  ]) {
+    assert.throws(() => compile(`type Z = 1;\n${code}`, '/a.ts'), { name: 'SyntaxError', message, stack: /^\/a\.ts:2\n/ }, code);
+  }
+});
+
+test('Code that only the type checker rejects still runs', async (t) => {
+  const host = await FakeHost.running(t, {
+    'index.ts': `import { defineModule } from 'mgrp';
+      interface Local {}
+      export { Local };
+      class A { abstract a(): void; override b(c?: 1, d: 2) { return d; } }
+      export default defineModule({ commands: { run: () => String(new A().b(1, 'two')) } });`,
+  });
+
+  assert.equal((await host.command('run')).stdout, 'two');
+});
+
+test('A CommonJS file can be imported with require', async (t) => {
+  const host = await FakeHost.running(t, {
+    'index.ts': `import { defineModule } from 'mgrp';
+      import word = require('./word.cjs');
+      export default defineModule({ commands: { word } });`,
+    'word.cjs': "module.exports = () => 'one';",
+  });
+
+  assert.equal((await host.command('word')).stdout, 'one');
 });

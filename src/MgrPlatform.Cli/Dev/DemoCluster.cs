@@ -64,7 +64,7 @@ internal sealed class DemoCluster(string directory, DevTerminal terminal)
         Directory.CreateDirectory(Modules, OwnerOnly);
         AddSample("hello_py", "python");
         AddSample("hello_js", "javascript");
-        if (File.Exists(Path.Combine(SdkDirectory.Of("javascript"), "vendor", "sucrase.js")))
+        if (File.Exists(Path.Combine(SdkDirectory.Of("javascript"), "vendor", "babel-parser.js")))
         {
             AddSample("hello_ts", "typescript");
         }

@@ -18,7 +18,7 @@ public sealed class HeapLimitTests
         const command = (handler) => ({ desc: 'Test', perm: 'r', handler });
         module.exports = require('mgrp').defineModule({ options: OPTIONS, commands: {
           heap: command(() => process.execArgv[0].split('=')[1]),
-          young: command(() => process.execArgv.slice(1).join()),
+          young: command(() => process.execArgv.filter((option) => option.includes('semi-space')).join()),
           fill: command(() => { for (const kept = [];;) kept.push(new Array(1e5).fill(1.5)); }),
           hoard: command(() => String(Array.from({ length: 20 }, () => 'x'.repeat(1 << 20)).length)),
         } });

@@ -1,9 +1,10 @@
+using System.Text.Json;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Host;
 
-/// <summary>TypeScript in a real host. The SDK's own tests cover the compiler and source maps.</summary>
+/// <summary>TypeScript in a real host. The SDK's own tests cover the compiler and its cache.</summary>
 public sealed class TypeScriptModuleTests
 {
     private const string Entry = """
@@ -51,7 +52,52 @@ public sealed class TypeScriptModuleTests
         Assert.Equal("two", (await test.CallAsync("word")).OutputText);
     }
 
-    private static async Task<TestModuleHost> StartAsync(string runtime)
+    [Fact]
+    public async Task A_worker_imports_what_the_main_thread_does()
+    {
+        Require.Runtime("node");
+        const string WithWorkers = """
+            import { once } from 'node:events';
+            import { Worker } from 'node:worker_threads';
+            import { defineModule } from 'mgrp';
+            const result = async (worker: Worker) => (await once(worker, 'message'))[0];
+            export default defineModule({ commands: {
+              file: () => result(new Worker(new URL('./task.ts', import.meta.url))),
+              text: () => result(new Worker("require('node:worker_threads').parentPort.postMessage(typeof module)", { eval: true })),
+            } });
+            """;
+        const string Work = """
+            import { parentPort } from 'node:worker_threads';
+            import { CommandError, Mgr } from 'mgrp';
+            import { Word } from './word.js';
+            parentPort!.postMessage(`${Word.Current} ${CommandError.name}`);
+            """;
+        await using var test = await StartAsync(""" "engine": "node" """, ("index.ts", WithWorkers), ("task.ts", Work));
+
+        Assert.Equal("one CommandError", (await test.CallAsync("file")).OutputText);
+        Assert.Equal("object", (await test.CallAsync("text")).OutputText);
+    }
+
+    /// <summary>The SDK's own tests run the same programs on Node.js.</summary>
+    [Fact]
+    [Trait("tier", "slow")]
+    public async Task The_corpus_prints_on_jint_what_it_prints_after_tsc()
+    {
+        var corpus = Directory.GetFiles(RepositoryFolder.File("plugin-sdk/javascript/test/corpus"))
+            .ToDictionary(static file => Path.GetFileName(file), File.ReadAllText);
+        await using var test = await StartAsync(""" "engine": "jint" """, [.. corpus.Select(static file => (file.Key, file.Value))]);
+
+        Dictionary<string, string> outputs = [];
+        foreach (var program in (await test.CallAsync("corpus write")).OutputText.Split(','))
+        {
+            var result = await test.CallAsync("corpus run", ("program", program));
+            outputs[program] = result.OutputText + result.Status;
+        }
+
+        Assert.Equal(JsonSerializer.Deserialize<Dictionary<string, string>>(corpus["expected.json"]), outputs);
+    }
+
+    private static async Task<TestModuleHost> StartAsync(string runtime, params (string Name, string Text)[] files)
     {
         Require.TypeScript();
         var test = await TestModuleHost.StartAsync((plugins, backend) =>
@@ -63,6 +109,7 @@ public sealed class TypeScriptModuleTests
             Write("word.ts", "\uFEFFexport enum Word {\r\n  Current = 'one',\r\n}\r\n");
             Write("word.js", "throw new Error('this is a stale build');");
             Write("lib/index.ts", Failing);
+            Array.ForEach(files, file => Write(file.Name, file.Text));
             backend.Enable("typed");
         });
         await test.UntilRunningAsync("typed");

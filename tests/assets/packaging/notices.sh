@@ -33,7 +33,7 @@ components() {
   if contains mgrp-shared; then echo 'Microsoft.NETCore.App.Host.[^ ]+'; fi
   if contains libe_sqlite3.so; then echo '(libsqlite|SQLite)'; fi
   if contains console.js; then printf '%s\n' preact uplot; fi
-  if contains sucrase.js; then printf '%s\n' sucrase @jridgewell/gen-mapping; fi
+  if contains babel-parser.js; then echo @babel/parser; fi
 }
 
 check() {

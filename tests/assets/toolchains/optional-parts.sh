@@ -19,7 +19,7 @@ is_skipped() {
     says "Cannot build [^:]*: $1" fails env "${@:2}" MGRP_CONSOLE=required npm_config_fetch_retries=0 "$script"
   done
   [ ! -e artifacts/console ]
-  [ ! -e plugin-sdk/javascript/vendor/sucrase.js ]
+  [ ! -e plugin-sdk/javascript/vendor/babel-parser.js ]
 }
 
 step "Node.js $("$old/node" --version)"
@@ -50,7 +50,7 @@ done
 
 step "the next build has both parts"
 for script in "${scripts[@]}"; do NODE_ENV=production "$script"; done
-for file in artifacts/console/{index.html,console.js,licenses.md} plugin-sdk/javascript/vendor/{sucrase.js,LICENSES.txt}; do
+for file in artifacts/console/{index.html,console.js,licenses.md} plugin-sdk/javascript/vendor/{babel-parser.js,LICENSES.txt}; do
   [ -s "$file" ]
 done
 step passed

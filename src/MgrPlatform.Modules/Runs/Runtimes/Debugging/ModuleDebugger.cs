@@ -6,6 +6,7 @@ using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Runs.Processes;
 using MgrPlatform.Modules.Runs.Runtimes.Child;
 using MgrPlatform.Modules.Runs.Runtimes.DotNet;
+using MgrPlatform.Modules.Runs.Runtimes.JavaScript;
 
 namespace MgrPlatform.Modules.Runs.Runtimes.Debugging;
 
@@ -94,7 +95,8 @@ internal sealed class ModuleDebugger(ModuleHostOptions options, DebugOptions deb
         var mode = debug.Waits || wasAttached ? "wait" : "run";
 
         // The flag keeps Node.js from printing the run's private port.
-        var plan = launch.Plan with { Arguments = ["--inspect-publish-uid=http", script, $"{port}", mode] };
+        var loader = NodePlanner.LoaderOption(options);
+        var plan = launch.Plan with { Arguments = ["--inspect-publish-uid=http", loader, script, $"{port}", mode] };
         var process = OwnProcess.Start(launch with { Plan = plan });
         _inspector.SwitchTo(port, process.Exited);
         if (isFirst)

@@ -44,10 +44,17 @@ internal sealed class NodePlanner(ModuleHostOptions options) : ILaunchPlanner
         var node = Interpreter.FindTrusted(start, Program(start), Question);
         return Task.FromResult(new LaunchPlan(
             node?.Path ?? Program(start),
-            [.. HeapOptions(heap), Runner],
+            [.. HeapOptions(heap), LoaderOption(options), Runner],
             ImmutableDictionary<string, string>.Empty,
             start.Plugin.Manifest?.Entry,
             CanDumpStacks: false) { Engine = "node", Heap = heap, InterpreterFiles = node?.Files ?? InterpreterFiles.Unknown });
+    }
+
+    /// <summary>Worker threads and forked processes inherit this option, so they also load TypeScript and find <c>mgrp</c>.</summary>
+    public static string LoaderOption(ModuleHostOptions options)
+    {
+        var path = Path.GetFullPath(Path.Combine(options.SdkDirectory, "javascript", "register.mjs"));
+        return "--import=file://" + string.Join('/', path.Split('/').Select(Uri.EscapeDataString));
     }
 
     private static IEnumerable<string> HeapOptions(HeapLimit heap)
