@@ -2,6 +2,7 @@
 
 // Module hooks for Node.js: they make `mgrp` importable from any directory, and they load TypeScript.
 const fs = require('node:fs');
+const { enableCompileCache } = require('node:module');
 const path = require('node:path');
 const { fileURLToPath, pathToFileURL } = require('node:url');
 const { compile, isTypeScript, sourcesOf } = require('./typescript.js');
@@ -37,6 +38,10 @@ function findSource(specifier, parent) {
 function load(url, context, next) {
   if (!url.startsWith('file:') || !isTypeScript(url)) {
     return next(url, context);
+  }
+  const { bytecodeFolder } = require('./typescript/cache.js');
+  if (bytecodeFolder !== undefined) {
+    enableCompileCache(bytecodeFolder); // Only the first call has an effect, and a failure is not an error.
   }
   const file = fileURLToPath(url);
   return { format: 'module', source: compile(new TextDecoder().decode(fs.readFileSync(file)), file), shortCircuit: true };

@@ -1,6 +1,7 @@
 'use strict';
 
 const assert = require('node:assert/strict');
+const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { test } = require('node:test');
@@ -69,4 +70,19 @@ test('A cache that cannot be written is not an error', (t) => {
   fs.writeFileSync(path.join(folder, 'cache'), 'not a directory');
 
   assert.equal(load('a.ts', 'a'), 'A');
+});
+
+test('Cached bytecode is not used if it is truncated or its file has changed', (t) => {
+  const folder = pluginFolder(t, {});
+  const run = (word) => {
+    fs.writeFileSync(path.join(folder, 'a.ts'), `process.stdout.write('${word}' as string);`);
+    const options = { cwd: folder, env: { MGRP_CACHE_DIR: folder }, encoding: 'utf8' };
+    return execFileSync(process.execPath, ['--import', require.resolve('../register.mjs'), 'a.ts'], options);
+  };
+
+  assert.deepEqual([run('one'), run('two')], ['one', 'two']);
+  const entries = fs.globSync(`${folder}/typescript-bytecode/*/*`);
+  assert.notEqual(entries.length, 0);
+  entries.forEach((entry) => fs.truncateSync(entry, 100));
+  assert.equal(run('two'), 'two');
 });

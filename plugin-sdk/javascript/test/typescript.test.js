@@ -106,8 +106,8 @@ test('Code that only the type checker rejects still runs', async (t) => {
     'index.ts': `import { defineModule } from 'mgrp';
       interface Local {}
       export { Local };
-      class A { abstract a(): void; override b(c?: 1, d: 2) { return d; } }
-      export default defineModule({ commands: { run: () => String(new A().b(1, 'two')) } });`,
+      class A { abstract a(): void; override b([c]?: 1[], d: 2) { return d; } }
+      export default defineModule({ commands: { run: () => String(new A().b([1], 'two')) } });`,
   });
 
   assert.equal((await host.command('run')).stdout, 'two');

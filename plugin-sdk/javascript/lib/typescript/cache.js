@@ -9,6 +9,8 @@ const { version } = require('../../package.json');
 /** @typedef {{compiler: string, file: string, text: string, code: string}} Entry */
 
 const folder = process.env.MGRP_CACHE_DIR ? path.join(process.env.MGRP_CACHE_DIR, 'typescript') : undefined;
+/** For V8's bytecode, which Node.js also keeps in one entry for each file and checks against the code. */
+const bytecodeFolder = folder && `${folder}-bytecode`;
 const compiler = folder === undefined ? '' : identifyCompiler();
 let isPruned = false;
 
@@ -76,8 +78,9 @@ function prune(entries) {
     const file = read(path.join(entries, name))?.file;
     if (typeof file !== 'string' || nameOf(file) !== name || !fs.existsSync(file)) {
       fs.rmSync(path.join(entries, name), { force: true });
+      fs.rmSync(`${bytecodeFolder}`, { force: true, recursive: true }); // Its entries do not name their files.
     }
   }
 }
 
-module.exports = { cached };
+module.exports = { bytecodeFolder, cached };

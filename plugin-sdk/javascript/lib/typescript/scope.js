@@ -6,11 +6,12 @@
 class Scope {
   /** @type {Map<string, Node> | undefined} */
   #declarations;
+  /** @type {Scope} */
+  ofVars;
 
   /** @param {Scope} [parent] @param {boolean} [holdsVars] Whether `var` declares its names here. */
   constructor(parent, holdsVars = false) {
     this.parent = parent;
-    /** @type {Scope} */
     this.ofVars = holdsVars || parent === undefined ? this : parent.ofVars;
   }
 
@@ -47,4 +48,4 @@ class Scope {
   }
 }
 
-module.exports = { Scope };
+exports.Scope = Scope;

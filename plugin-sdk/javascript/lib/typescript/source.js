@@ -115,4 +115,5 @@ function quote(text) {
   return JSON.stringify(text).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029');
 }
 
-module.exports = { Source, quote };
+exports.Source = Source;
+exports.quote = quote;

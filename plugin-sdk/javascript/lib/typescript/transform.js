@@ -144,6 +144,14 @@ function visitVariables(transform, node, scope) {
 }
 
 /** @type {Rule} */
+function visitPattern(transform, node, scope) {
+  if (node.optional) {
+    transform.source.eraseToken('?', (node.elements ?? node.properties).findLast(Boolean)?.end ?? node.start);
+  }
+  transform.visitChildren(node, scope);
+}
+
+/** @type {Rule} */
 function visitLoop(transform, node, scope) {
   const inner = new Scope(scope);
   const head = node.init ?? node.left;
@@ -255,6 +263,8 @@ const RULES = {
   ArrowFunctionExpression: visitFunction,
   ClassDeclaration: declaration(compileClass),
   ClassExpression: compileClass,
+  ObjectPattern: visitPattern,
+  ArrayPattern: visitPattern,
   BinaryExpression: visitBinary,
 
   ImportDeclaration: declaration(visitImport),
@@ -289,4 +299,5 @@ function transform(text, file) {
   return new Transform(new Source(text, file)).run();
 }
 
-module.exports = { Transform, transform };
+exports.Transform = Transform;
+exports.transform = transform;
