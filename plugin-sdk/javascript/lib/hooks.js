@@ -17,7 +17,8 @@ const sdkFiles = new Map([
 function resolve(specifier, context, next) {
   const found = sdkFiles.get(specifier);
   if (found === undefined) {
-    return next(findSource(specifier, context.parentURL) ?? specifier, context);
+    const url = findSource(specifier, context.parentURL);
+    return url === undefined ? next(specifier, context) : { url, format: 'module', shortCircuit: true };
   }
   const required = context.conditions.includes('require');
   return { url: pathToFileURL(required ? found.require : found.import).href, format: required ? 'commonjs' : 'module', shortCircuit: true };
@@ -25,13 +26,20 @@ function resolve(specifier, context, next) {
 
 /**
  * In a TypeScript file, the source wins over a compiled file of the same name, which may be stale.
+ * The result is the URL that Node's resolver would give for the source, but without its search for a package.json.
  * @param {string} specifier @param {string | undefined} parent
  */
 function findSource(specifier, parent) {
   if (!parent?.startsWith('file:') || !isTypeScript(parent)) {
     return undefined;
   }
-  return sourcesOf(specifier).find((source) => fs.existsSync(new URL(source, parent)));
+  for (const source of sourcesOf(specifier)) {
+    const file = fileURLToPath(new URL(source, parent));
+    if (fs.existsSync(file)) {
+      return pathToFileURL(fs.realpathSync.native(file)).href;
+    }
+  }
+  return undefined;
 }
 
 /** @type {import('node:module').LoadHookSync} */
@@ -44,7 +52,7 @@ function load(url, context, next) {
     enableCompileCache(bytecodeFolder); // Only the first call has an effect, and a failure is not an error.
   }
   const file = fileURLToPath(url);
-  return { format: 'module', source: compile(new TextDecoder().decode(fs.readFileSync(file)), file), shortCircuit: true };
+  return { format: 'module', source: compile(fs.readFileSync(file, 'utf8').replace(/^\uFEFF/, ''), file), shortCircuit: true };
 }
 
 module.exports = { resolve, load };

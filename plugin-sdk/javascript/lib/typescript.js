@@ -9,13 +9,16 @@ function isTypeScript(file) {
 }
 
 /**
- * The TypeScript files that a relative import may mean if it names no existing file: `./a.js` and `./a` stand for `./a.ts`.
+ * The TypeScript files that a relative import may mean: `./a.js` and `./a` stand for `./a.ts`.
  * @param {string} specifier
  * @returns {string[]}
  */
 function sourcesOf(specifier) {
-  if (!specifier.startsWith('.')) {
+  if (!/^\.[^?#]*$/.test(specifier)) {
     return [];
+  }
+  if (isTypeScript(specifier)) {
+    return [specifier];
   }
   return /\.m?js$/.test(specifier) ? [specifier.replace(/js$/, 'ts')] : [`${specifier}.ts`, `${specifier}/index.ts`];
 }

@@ -113,6 +113,20 @@ test('Code that only the type checker rejects still runs', async (t) => {
   assert.equal((await host.command('run')).stdout, 'two');
 });
 
+test('Every name of a source file gives the same instance, unless it has a query', async (t) => {
+  const folder = pluginFolder(t, {
+    'index.ts': `import { defineModule } from 'mgrp';
+      const same = async (name: string) => (await import(name)) === (await import('./a b.ts'));
+      const names = ['./a b', './a%20b.js', './link.ts', import.meta.dirname + '/a b.ts', './a b.ts?again'];
+      export default defineModule({ commands: { same: async () => String(await Promise.all(names.map(same))) } });`,
+    'a b.ts': 'export const a: 1 = 1;',
+  });
+  fs.symlinkSync('a b.ts', path.join(folder, 'link.ts'));
+  const host = await FakeHost.running(t, folder);
+
+  assert.equal((await host.command('same')).stdout, 'true,true,true,true,false');
+});
+
 test('A CommonJS file can be imported with require', async (t) => {
   const host = await FakeHost.running(t, {
     'index.ts': `import { defineModule } from 'mgrp';
