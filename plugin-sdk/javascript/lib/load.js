@@ -46,6 +46,8 @@ function pickExport(exported) {
 async function loadDefinition(folder, entry, className) {
   const file = entryOf(folder, entry);
   const exported = await import(pathToFileURL(file).href);
+  // Node.js would write the bytecode at its exit, but a run that only declares itself is killed. Jint has no such cache.
+  process.getBuiltinModule?.('node:module').flushCompileCache();
   const candidates = className
     ? [exported[className], exported.default?.[className]]
     : [exported.default, exported.default?.default, exported.default?.Module, exported.Module];

@@ -52,6 +52,24 @@ public sealed class ModuleCacheTests
         Assert.Equal("denied", (await test.CallAsync("one mark", ("folder", Path.GetDirectoryName(cache)!))).OutputText);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Only_a_working_copy_has_a_cache_while_its_declarations_are_read(bool isWorkingCopy)
+    {
+        await using var test = await TestModuleHost.StartAsync(
+            static (plugins, _) =>
+            {
+                TestModuleHost.WriteFile(plugins, "one", "plugin.json", Manifest("one"));
+                TestModuleHost.WriteFile(plugins, "one", "module.py", "import os\nraise Exception(str('MGRP_CACHE_DIR' in os.environ))");
+            },
+            options => options with { PluginPaths = [Path.Combine(options.PluginPaths[0], "one")], HasWorkingCopies = isWorkingCopy });
+
+        var result = await test.Host.DescribeAsync("one", Token);
+
+        Assert.Contains($"Exception: {isWorkingCopy}", result.Problem, StringComparison.Ordinal);
+    }
+
     private static string Manifest(string name, string version = "1.0.0", string fields = "") =>
         $$"""{"name": "{{name}}", "version": "{{version}}", "language": "python" {{fields}} }""";
 

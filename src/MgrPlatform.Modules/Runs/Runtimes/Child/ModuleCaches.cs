@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Runs.Packages;
 
@@ -23,20 +24,22 @@ internal sealed class ModuleCaches(ModuleHostOptions options)
     /// <returns>Null if the run gets none, or the disk is not writable. The runner then compiles all that it loads.</returns>
     public string? Prepare(RunnerStart start)
     {
-        if (start.Run == RunnerStart.DescribingRun)
+        // A standby reads the declarations of a working copy again after each save.
+        var isDescribing = start.Run == RunnerStart.DescribingRun;
+        if (isDescribing && start.Plugin.Origin != PluginOrigin.WorkingCopy)
         {
             return null;
         }
 
         var caches = options.CacheFolderOf(start.Plugin.Name);
         var folder = Path.Combine(caches, NameOf(start));
-        var used = Register(start, folder);
+        var used = isDescribing ? null : Register(start, folder); // Such a run does not know the others, so it deletes nothing.
         try
         {
             Array.ForEach([Path.GetDirectoryName(caches)!, caches, folder], static path => PrivateFolder.Ensure(path));
 
             // A run could replace a directory of its cache with a link while that is being deleted.
-            foreach (var unused in Directory.GetDirectories(caches).Except(used))
+            foreach (var unused in used is null ? [] : Directory.GetDirectories(caches).Except(used))
             {
                 StateFolder.RemoveLeftover(unused);
             }
