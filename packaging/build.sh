@@ -102,6 +102,8 @@ tree() {
   [ -e "$2/plugins/rest/console/console.js" ] || stop "the console is missing"
   rm -f "$2"/*.xml "$2"/sdk/shared/*.{xml,Runner}
   find "$2" -name __pycache__ -prune -exec rm -r {} +
+  # For the Python of this distribution. With a hash, the bytecode is valid whatever time the files get.
+  /usr/bin/python3 -m compileall -q --invalidation-mode checked-hash -x conformance -s "$2" "$2/sdk/python"
   find "$2" -type f -exec chmod 644 {} +
   chmod 755 "$2"/{mgrp,mgrp-native,mgrp-host}
   chmod 755 "$2"/sdk/{dotnet/*.Runner,jint/mgrp-js,shared/mgrp-shared} "$2"/runtime/shared/*/*/createdump

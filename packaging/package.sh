@@ -43,6 +43,7 @@ stage_common() {
   local share=$root/usr/share
   mkdir -p "$root"/usr/{bin,lib} "$share/doc"
   cp -a "$tree" "$root/usr/lib/mgrp"
+  find "$root/usr/lib/mgrp" -name __pycache__ -prune -exec rm -r {} + # The installation compiles the SDK for the host's Python.
   mv "$root/usr/lib/mgrp/doc" "$share/doc/mgrp"
   ln -s ../../share/doc/mgrp "$root/usr/lib/mgrp/doc" # The READMEs of the examples and modules link to it.
   ln -s ../lib/mgrp/mgrp "$root/usr/bin/mgrp"

@@ -59,6 +59,7 @@ if [ "$1" = 0 ]; then
   stop_mgrp
   disable_mgrp
 fi
+remove_bytecode
 
 %postun
 # @SERVICES@

@@ -28,8 +28,20 @@ start_ceph_mgr() {
   fi
 }
 
+# The daemons cannot write there, and would compile the Python SDK at each start.
+compile_sdk() {
+  for python in /usr/bin/python3.9 /usr/bin/python3.[1-9][0-9]; do
+    [ ! -x "$python" ] ||
+      (umask 022 && "$python" -I -m compileall -q --invalidation-mode checked-hash -x conformance /usr/lib/mgrp/sdk/python) || true
+  done
+}
+
+# The package manager does not know these files, and would leave their directories behind.
+remove_bytecode() { rm -rf /usr/lib/mgrp/sdk/python/__pycache__ /usr/lib/mgrp/sdk/python/*/__pycache__; }
+
 # After mgrp is installed or upgraded.
 configure_mgrp() {
+  compile_sdk
   if command -v systemd-sysusers > /dev/null; then
     systemd-sysusers mgrp.conf
     systemd-tmpfiles --create mgrp.conf || true

@@ -63,6 +63,7 @@ unset DOTNET_ROOT
 step "the upgrade goes on with it"
 apt-get install -qy --no-install-recommends /packages/mgrp_*_"$arch".deb
 has_notices /usr/lib/mgrp/NOTICE
+says 'routes.cpython-3' ls /usr/lib/mgrp/sdk/python/mgrp_runtime/__pycache__
 dev_up mgrp
 says 'since the first release' mgrp ceph config-key get mgr/webhook/kept
 says 'fsstatus +python +running.*rest +dotnet +running.*webhook +javascript +running' mgrp ceph module ls
