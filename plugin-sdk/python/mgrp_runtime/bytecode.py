@@ -27,7 +27,7 @@ _HASH_BYTES = 8
 class SourceFiles:
     """How one module's source files are loaded. The module can write `cache`, so nothing may use this before its sandbox is set up.
 
-    `folder` is the plugin's directory, or None if it is installed by the system. `on_read` gets each file that a loader reads.
+    `folder` is the plugin's directory, or None if it is installed by the system. `on_read` gets each file of code that is read.
     """
 
     def __init__(self, cache: str | None, folder: str | None = None, on_read: Callable[[str, bytes], None] | None = None) -> None:
@@ -72,8 +72,8 @@ class SourceFiles:
         """An entry has the hashes of the source and of the code, and then the code. The hashes depend on Python's bytecode version."""
         if not self._cache:
             return compile_source()
-        entry = os.path.join(self._cache, f"{source_hash(os.fsencode(path)).hex()}.{sys.flags.optimize}.code")
-        key = source_hash(source)
+        entry = os.path.join(self._cache, f"{_hash(os.fsencode(path)).hex()}.{sys.flags.optimize}.code")
+        key = _hash(source)
         code = _read_entry(entry, key)
         if code is None:
             code = compile_source()
@@ -93,8 +93,8 @@ class _Loader(machinery.SourceFileLoader):
 
     def get_data(self, path: str) -> bytes:
         data = super().get_data(path)
-        if self._files.on_read is not None:
-            self._files.on_read(self.path, data)
+        if self._files.on_read is not None and path.endswith((self.path, ".pyc")):  # pkgutil also reads data files this way.
+            self._files.on_read(path, data)
         return data
 
     def path_stats(self, path: str) -> Mapping[str, Any]:
@@ -112,6 +112,11 @@ class _Loader(machinery.SourceFileLoader):
         return self._files.find_or_compile(data, path, lambda: standard(data, path, *more))
 
 
+def _hash(data: Any) -> bytes:
+    digest: Any = source_hash(data)  # Older type stubs declare an int.
+    return bytes(digest)
+
+
 def _prefixes(directories: Iterable[str]) -> tuple[str, ...]:
     return tuple(os.path.join(directory, "") for directory in directories)
 
@@ -123,7 +128,7 @@ def _read_entry(path: str, key: bytes) -> CodeType | None:
     except OSError:
         return None
     data = entry[2 * _HASH_BYTES:]
-    if entry[:2 * _HASH_BYTES] != key + source_hash(data):
+    if entry[:2 * _HASH_BYTES] != key + _hash(data):
         return None
     code: CodeType = marshal.loads(data)
     return code
@@ -133,4 +138,4 @@ def _write_entry(path: str, key: bytes, code: CodeType) -> None:
     """A full disk or a second writer can leave a damaged entry. Its hash is then wrong, and the next start replaces it."""
     data = marshal.dumps(code)
     with contextlib.suppress(OSError), open(path, "wb") as file:
-        file.write(key + source_hash(data) + data)
+        file.write(key + _hash(data) + data)

@@ -86,8 +86,8 @@ def _remedy_for(absent: list[str]) -> str:
         return steps[0]
     if re.search(r"python3\.[0-8]m?$", os.path.realpath(_SYSTEM_PYTHON)):
         return "the system's packages are for %s, which is too old, so use a build for %s" % (_SYSTEM_PYTHON, sys.executable)
-    steps.append("start mgrp with '--python %s', or change \"interpreter\" if plugin.json has one" % _SYSTEM_PYTHON)
-    return "%s, because the system's packages are not for %s" % (" and ".join(steps), sys.executable)
+    choice = """mgrp's option --python, or "interpreter" if plugin.json has one"""
+    return " and ".join([*steps, "use %s (%s) instead of %s" % (_SYSTEM_PYTHON, choice, sys.executable)])
 
 
 def _is_system_python() -> bool:

@@ -44,6 +44,7 @@ class Plugin:
         self._for_ceph_mgr = False
         self._for_children: "Optional[Dict[str, Any]]" = None
         self._bindings = environment.get(bindings.VARIABLE)
+        self._binding_users: "Optional[Dict[str, bytes]]" = None  # While it loads, the sources that mention a binding.
         self._opens_databases = False
         # Ceph's modules use the bytecode that was installed with them, as in ceph-mgr.
         self._is_of_ceph = os.path.dirname(self.path) == environment.get("MGRP_CEPH_MODULES")
@@ -127,24 +128,24 @@ class Plugin:
         return importlib.util.spec_from_file_location(name, init, loader=loader, submodule_search_locations=[self.path])
 
     def _on_read(self, file: str, data: bytes) -> None:
-        self._opens_databases = self._opens_databases or (file.startswith(self.path + os.sep) and _DATABASE in data)
+        if not file.startswith(self.path + os.sep):
+            return
+        self._opens_databases = self._opens_databases or _DATABASE in data
+        is_library = file.startswith(os.path.join(self.path, "site-packages", ""))
+        if self._binding_users is not None and not is_library and not file.endswith(".pyc") and bindings.are_mentioned(data):
+            self._binding_users[file] = data
 
     def load(self) -> "Tuple[ModuleType, Optional[ModuleType]]":
         """Import the plugin: its package, and the submodule that has its code."""
-        missing = ["rados"] if self._bindings and not bindings.has_rados() else []
-        self._report_bindings(missing)
+        self._binding_users = None if self._for_ceph_mgr else {}
         loaded = self._load_with_fitting_base()
-        if not self._for_ceph_mgr:
-            self._report_bindings(list(dict.fromkeys(missing + bindings.find_stand_ins(self.path))))
+        sources, self._binding_users = list((self._binding_users or {}).values()), None
+        if missing := bindings.find_missing(self.path, sources, has_capability=self._bindings is not None):
+            from .import_hints import explain_bindings
+            if self._bindings == bindings.REQUIRED:
+                raise ProtocolFailure(explain_bindings(missing), errno=-2)
+            scope.current().load_notes = ("the code that uses Ceph's bindings cannot run here, because " + explain_bindings(missing),)
         return loaded
-
-    def _report_bindings(self, missing: "List[str]") -> None:
-        if not missing:
-            return
-        from .import_hints import explain_bindings
-        if self._bindings == bindings.REQUIRED:
-            raise ProtocolFailure(explain_bindings(missing), errno=-2)
-        scope.current().load_notes = ("the code that uses Ceph's bindings cannot run here, because " + explain_bindings(missing),)
 
     def _load_with_fitting_base(self) -> "Tuple[ModuleType, Optional[ModuleType]]":
         if self._copied_from and (loaded := self._load_copy(self._copied_from)):

@@ -16,6 +16,23 @@ class Module(MgrModule):
     pass
 """
 
+WITHOUT_BINDINGS = """
+import contextlib, typing
+if typing.TYPE_CHECKING:
+    import rados
+with contextlib.suppress(ImportError):
+    import rbd
+try:
+    import cephfs
+except ImportError:
+    cephfs = None
+assert cephfs is None
+
+def run_tool(self):
+    self.cephfs = "not self.rados"
+    return self.tool_exec(["rados", "lspools", self.cephfs])
+"""
+
 
 class Bindings(unittest.TestCase):
     def load(self, code, need, installed=(), for_ceph_mgr=False):
@@ -25,20 +42,23 @@ class Bindings(unittest.TestCase):
         with RunnerProcess(plugins.write("sample", code + CLASS), flags=["-S"], environment=need and {"MGRP_BINDINGS": need}) as runner:
             return runner.initialize(for_ceph_mgr=for_ceph_mgr).get("notes", [])
 
-    def test_a_module_with_the_capability_needs_rados_even_without_importing_it(self):
-        self.assertRaisesRegex(CallFailed, "package 'rados' is not installed", self.load, "", "required")
-        self.assertEqual([], self.load("", "required", ["rados"]))
+    def test_a_binding_that_the_code_uses_is_required(self):
+        for code, name in [("import rbd", "rbd"), ("def late():\n    from rbd import RBD", "rbd"),
+                           ("def late(self):\n    return self.cephfs", "cephfs")]:
+            with self.subTest(code):
+                self.assertRaisesRegex(CallFailed, "package '%s' is not installed" % name, self.load, code, "required", ["rados"])
 
-    def test_it_needs_the_other_bindings_that_it_imports(self):
-        self.assertRaisesRegex(CallFailed, "package 'rbd' is not installed", self.load, "import rbd", "required", ["rados"])
-
-    def test_an_optional_import_fails_as_in_plain_python(self):
-        code = "try:\n    import cephfs\nexcept ImportError:\n    cephfs = None\nassert cephfs is None"
+    def test_the_modules_client_needs_rados(self):
+        code = "def late(module):\n    return module.rados"
+        self.assertRaisesRegex(CallFailed, "package 'rados' is not installed", self.load, code, "required")
         self.assertEqual([], self.load(code, "required", ["rados"]))
+
+    def test_a_module_that_works_without_the_bindings_loads(self):
+        self.assertEqual([], self.load(WITHOUT_BINDINGS, "required"))
 
     def test_a_development_tool_loads_it_and_names_what_is_missing(self):
         [note] = self.load("from rbd import RBD\nimport cephfs as fs", "optional")
-        self.assertIn("cannot run here, because the Python packages 'rados', 'rbd', 'cephfs' are not installed", note)
+        self.assertIn("cannot run here, because the Python packages 'rbd', 'cephfs' are not installed", note)
 
     def test_a_module_without_the_capability_keeps_the_stand_ins(self):
         [note] = self.load("import rbd", None)
@@ -54,6 +74,6 @@ class Bindings(unittest.TestCase):
                 return import_hints.explain_bindings(names).partition("; ")[2]
 
         self.assertEqual("install the system package python3-rbd", explain(["rbd"], os.path.join(system, "python3")))
-        self.assertRegex(explain(["rados"], "/opt/python"), "^start mgrp with '--python .*/python3'")
-        self.assertRegex(explain(["rados", "rbd"], "/opt/python"), "^install the system package python3-rbd and start mgrp with '--python")
+        self.assertRegex(explain(["rados"], "/opt/python"), "^use .*/python3 .* --python")
+        self.assertRegex(explain(["rados", "rbd"], "/opt/python"), "^install the system package python3-rbd and use .* --python")
         self.assertIn("too old, so use a build for /opt/python", explain(["rados"], "/opt/python", "python3.6"))

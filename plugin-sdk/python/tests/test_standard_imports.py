@@ -87,4 +87,4 @@ class StandardImports(unittest.TestCase):
         tool, other = os.path.join(tools, "tool"), os.path.join(tools, "python")
         os.symlink(os.path.realpath(sys.executable), other)
         self.assertEqual("None", self.show("", "python(%r)" % tool, PATH=tools))
-        self.assertEqual("None", self.show("", "subprocess.check_output(%r, text=True).strip()" % [other, tool]))
+        self.assertEqual("None", self.show("", f"subprocess.check_output({[other, tool]}, text=True).strip()"))

@@ -18,12 +18,12 @@ public sealed class OperatorMessageTests
         Assert.Equal(
             ["fsstatus", "iostat", "nfs", "rest", "restful", "webhook"], // Three are mgr_initial_modules.
             list["enabled_modules"]!.AsArray().Select(name => name!.ToString()));
+        var disabled = list["disabled_modules"]!.AsArray()
+            .Select(found => $"{found!["name"]} {found["can_run"]} {found["error_string"]}").ToArray();
         Assert.Equal(
-            [
-                "checkup true ", "diagnose true ", "greeter_js true ", "preview true ", "prometheus true ", "rebalance true ",
-                "volume_usage true ",
-            ],
-            list["disabled_modules"]!.AsArray().Select(found => $"{found!["name"]} {found["can_run"]} {found["error_string"]}"));
+            ["checkup true ", "diagnose true ", "greeter_js true ", "preview true ", "prometheus true ", "rebalance true "],
+            disabled[..^1]);
+        Assert.Matches("^volume_usage (true $|false .*'rados' is not installed)", disabled[^1]); // This Python may lack Ceph's bindings.
 
         Assert.Equal(-Errno.NotFound, (await cluster.SayAsync("mgr module enable nosuch")).Code);
         await cluster.EnableAsync("greeter_js");

@@ -114,7 +114,9 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
                 var parent = plan with
                 {
                     Arguments = kind.CephModules is { } directory ? [script, directory] : [script],
-                    Environment = plan.Environment.Add("MGRP_ROOM", new string(' ', 8192)), // A child writes its own variables over it.
+                    Environment = plan.Environment
+                        .Remove(PythonPlanner.NoBytecodeVariable) // It runs no code of a module, so it may save the SDK's bytecode.
+                        .Add("MGRP_ROOM", new string(' ', 8192)), // A child writes its own variables over it.
                 };
                 _parents[kind] = known = (new Launcher(parent, runDirectory, new(static _ => { })), installed, env.Clock());
             }

@@ -11,6 +11,7 @@ namespace MgrPlatform.Modules.Runs.Runtimes.Python;
 internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
 {
     public const string CephModulesVariable = "MGRP_CEPH_MODULES";
+    public const string NoBytecodeVariable = "PYTHONDONTWRITEBYTECODE";
 
     /// <summary>
     /// It imports nothing from the working directory, which may be a sandboxed module's. An error after the version leaves only the
@@ -53,7 +54,7 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
         return Task.FromResult(new LaunchPlan(
             python?.Path ?? program,
             [Runner],
-            Variables(),
+            Variables(start.Plugin),
             start.Plugin.Manifest?.Entry,
             CanDumpStacks: true) { Engine = "python", InterpreterFiles = python?.Files ?? InterpreterFiles.Unknown });
     }
@@ -68,9 +69,15 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
     }
 
     /// <summary>With MGRP_CEPH_MODULES a module can import one of Ceph's, such as orchestrator, from another plugin path.</summary>
-    private ImmutableDictionary<string, string> Variables()
+    private ImmutableDictionary<string, string> Variables(Plugin plugin)
     {
-        var variables = ImmutableDictionary<string, string>.Empty.Add("PYTHONUNBUFFERED", "1").Add("PYTHONDONTWRITEBYTECODE", "1");
+        var variables = ImmutableDictionary<string, string>.Empty.Add("PYTHONUNBUFFERED", "1").Add(NoBytecodeVariable, "1");
+        if (plugin.Manifest is { Capabilities.Rados: true })
+        {
+            // An author's machine need not have Ceph's bindings, and without a cluster they could not connect.
+            variables = variables.Add("MGRP_BINDINGS", options.HasWorkingCopies || options.Rados is null ? "optional" : "required");
+        }
+
         return CephModules.FindFolder(options.PluginPaths) is { } ceph ? variables.Add(CephModulesVariable, ceph) : variables;
     }
 
