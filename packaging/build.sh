@@ -94,6 +94,8 @@ tree() {
   cp "$work/Script-$1/mgrp-js" "$2/sdk/jint"
   [ "$1" != amd64 ] || quietly packaging/check_tail_calls.py "$2"/{mgrp,mgrp-native,sdk/jint/mgrp-js}
   net build packaging/Runtime.proj -t:LayOut -p:Machine="${rid[$1]}" -p:Folder="$2/runtime"
+  cp artifacts/packaging/bin/MgrPlatform.Cli/release/sdk/declarations.json "$2/sdk"
+  mgrp __declarations verify "$2"
   cp -r "$work/index" LICENSE "$work/notices/$1/NOTICE" "$2"
   cp -r "$work/doc" "$2"
   copy_examples "$2/examples"

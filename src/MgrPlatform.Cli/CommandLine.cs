@@ -3,6 +3,7 @@ using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Completion;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Guard;
+using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Cli.Sidecar;
 
 namespace MgrPlatform.Cli;
@@ -32,6 +33,8 @@ internal static class CommandLine
         ["ceph", .. var words] => CephCommand.RunAsync(words, token),
         ["guard", .. var words] when !RunCommand.Handles(args) => GuardCommand.RunAsync(words, token),
         [CephCompletion.Hidden, .. var words] => CompletionCommand.CompleteAsync(words, Console.Out, token),
+        [DeclarationRecorder.Hidden, "record", var file] => DeclarationRecorder.RecordAsync(file, token),
+        [DeclarationRecorder.Hidden, "verify", var installation] => Task.FromResult(DeclarationRecorder.Verify(installation)),
         _ when RunCommand.Handles(args) => RunCommand.RunAsync(args, token),
         ["help", "ceph", ..] => RunAsync(["ceph", "--help", .. args[2..]], token),
         ["help", .. var command] when RunCommand.Handles(command) => RunCommand.RunAsync([.. command, "--help"], token),

@@ -79,7 +79,12 @@ public sealed class DevManagers(
         var verbosity = _verbosity.GetOrAdd(name, _ => new LogVerbosity(options.LogLevel));
         var manager = options.AdjustManager(OptionsOf(name));
         var host = await ManagerHost.StartAsync(
-            manager with { Verbosity = verbosity, AdjustHost = modules => manager.AdjustHost(modules with { Interceptor = Interceptor }) },
+            manager with
+            {
+                Verbosity = verbosity,
+                AdjustHost = modules =>
+                    manager.AdjustHost(modules with { Interceptor = Interceptor, FindLibraries = options.FindLibraries }),
+            },
             logs.Open(
                 name,
                 file => new DevLogProvider(file, TimeProvider.System, (level, category, line) => Remark(name, level, category, line)),

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Manager.Settings;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -43,6 +44,9 @@ public sealed record DevOptions(
 
     /// <summary>False for a cluster that runs a single plugin.</summary>
     public bool HasBundledModules { get; init; } = true;
+
+    /// <inheritdoc cref="ModuleHostOptions.FindLibraries"/>
+    public Func<Plugin, IEnumerable<string>>? FindLibraries { get; init; }
 
     /// <summary>Modules' commands pass <see cref="LocalCluster.Replay"/> even if the cluster has no recording.</summary>
     public bool AlwaysReplays { get; init; }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Cli.PackageFiles;
 using MgrPlatform.DevHost;
 
 namespace MgrPlatform.Cli.Dev;
@@ -57,6 +58,7 @@ internal static class DevCommand
                 options.LogLevelOf(parsed))
             {
                 IsHeld = options.IsHeld(parsed),
+                FindLibraries = WorkspaceLibraries.Find,
             };
             return RunAsync(storage.Apply(parsed, cluster), parsed.GetValue(demo), cancellationToken);
         });

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MgrPlatform.Cli.PackageFiles;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.Modules.Runs.Runtimes.DotNet;

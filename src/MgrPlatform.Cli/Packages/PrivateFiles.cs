@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MgrPlatform.Cli.PackageFiles;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Runs.Packages;

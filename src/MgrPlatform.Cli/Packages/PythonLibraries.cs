@@ -1,3 +1,4 @@
+using MgrPlatform.Cli.PackageFiles;
 using MgrPlatform.Modules.Data.Catalog;
 
 namespace MgrPlatform.Cli.Packages;

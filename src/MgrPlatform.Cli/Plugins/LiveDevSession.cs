@@ -116,6 +116,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
             BuildSources = true,
             ReloadsOnSave = true,
             Debug = options.Debug,
+            FindLibraries = options.FindLibraries,
             Interceptor = recording?.Recorder,
         };
         return new SidecarOptions(host, directory.SidecarStore) { Acts = acts, InitialModules = ["rest"] };

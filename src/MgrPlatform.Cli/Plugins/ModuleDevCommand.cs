@@ -50,7 +50,8 @@ internal static class ModuleDevCommand
                 Managers = debug is null ? 2 : 1, // A standby's copy of the module would need the same port.
                 Debug = debug,
                 HasBundledModules = true,
-                BundledModules = ["rest"],
+                BundledModules = [],
+                AdjustManager = static manager => manager with { AdjustHost = static host => host with { DefersBundled = true } },
                 LogLevel = options.Run.LogLevelOf(parsed),
                 IsHeld = options.Run.IsHeld(parsed),
             };
@@ -93,15 +94,26 @@ internal static class ModuleDevCommand
             cluster.Managers.ModuleChanged += news.Show;
             await news.RunAsync(async () => news.Show(
                 $"mgr.{cluster.Admin.MgrMap?.ActiveName}", await SinglePlugin.EnableAsync(cluster, plugin, given, cancellationToken)));
+            var rest = new OnDemandRest(cluster, plugin, terminal);
+            await rest.StartAsync(cancellationToken);
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             using var pointer = DirectoryPointers.ModuleDev.Raise(Environment.CurrentDirectory, cluster.Directory.FullPath);
             ModuleDevMarker.Write(Environment.CurrentDirectory);
-            ReportUrls(cluster, plugin, await DevRest.ReportAsync(cluster, terminal, cancellationToken), terminal);
             ReportForcedStart(cluster.Managers.Active?.Probe?.Host, plugin, terminal);
             PrintUsage(cluster.Managers.Active?.Commands, cluster.Directory.FullPath, DevPrompt.HelpFor(cluster), plugin, terminal);
             terminal.Print(ReadyLine.Of(cluster.Managers.Modules, program: "", endsPlain: true));
-            await new DevConsole(cluster, terminal) { Module = plugin.Name, RunOwn = Allow }.RunAsync(cancellationToken);
+            using var session = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            var following = rest.FollowAsync(session.Token);
+            try
+            {
+                await new DevConsole(cluster, terminal) { Module = plugin.Name, RunOwn = Allow }.RunAsync(cancellationToken);
+            }
+            finally
+            {
+                await session.CancelAsync();
+                await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
 
             int? Allow(string[] words) => AllowCommand.RunAtPrompt(words, plugin, cluster.Managers.Active?.Probe?.Host, terminal);
         }
@@ -118,16 +130,6 @@ internal static class ModuleDevCommand
                 && !line.Contains('*', StringComparison.Ordinal);
             terminal.Print(level, LineLogger.WithCategory(category, canAllow ? $"{line}, or type 'module allow'" : line));
         }
-    }
-
-    private static void ReportUrls(LocalCluster cluster, Plugin plugin, DevRest? rest, DevTerminal terminal)
-    {
-        if (rest is not null && plugin.Manifest is { Pages.IsEmpty: false })
-        {
-            terminal.Print($"page: {rest.Address}console/#pages/{plugin.Name}");
-        }
-
-        RouteReporter.Follow(cluster, rest, terminal, status => status.Name == plugin.Name);
     }
 
     /// <summary>The state of a module that runs only by force does not show its problem.</summary>

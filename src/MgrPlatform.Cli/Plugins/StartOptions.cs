@@ -1,5 +1,6 @@
 using System.CommandLine;
 using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Cli.PackageFiles;
 using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Data.Catalog;
 using Microsoft.Extensions.Logging;
@@ -33,6 +34,11 @@ internal sealed class StartOptions
         new("", 1, 1, null, [plugin.Folder, .. FindCalledModules(plugin)], Run.PythonOf(parsed), Run.NodeOf(parsed), LogLevel.Information)
         {
             HasBundledModules = false,
+
+            // An unpacked package must work with its own files.
+            FindLibraries = found => plugin.Origin == PluginOrigin.WorkingCopy && found.Folder == plugin.Folder
+                ? WorkspaceLibraries.Find(found)
+                : [],
         };
 
     /// <summary>Ceph's modules call these two without handling their absence, because they are always on.</summary>

@@ -5,6 +5,8 @@ namespace MgrPlatform.Cli.Plugins;
 /// <summary>The options and the data that the command line gives a module before it starts.</summary>
 internal sealed record StartState(GivenOption[] Options, GivenStore? Store)
 {
+    public static StartState None { get; } = new([], null);
+
     public bool IsEmpty => Options.Length == 0 && Store is null;
 
     /// <summary>The options come first, because a module in a resumed cluster is already enabled and migrates the data at once.</summary>

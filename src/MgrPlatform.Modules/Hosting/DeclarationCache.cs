@@ -22,6 +22,10 @@ internal sealed partial class DeclarationCache(
     private readonly DeclarationFiles _files = new(env.Options.StateDirectory);
     private readonly Dictionary<string, ModuleDescription?> _stored = new(StringComparer.Ordinal);
 
+    private readonly RecordedDeclarations? _recorded = env.Options.DefersBundled
+        ? RecordedDeclarations.Read(Path.Combine(env.Options.SdkDirectory, RecordedDeclarations.FileName))
+        : null;
+
     /// <summary>Reads the declarations of modules that are new to this host, and writes those that have changed.</summary>
     public void Synchronize()
     {
@@ -64,13 +68,20 @@ internal sealed partial class DeclarationCache(
     private bool Recall(ModuleAgent agent, Plugin plugin)
     {
         _stored[agent.Name] = null;
-        if (_files.Find(agent.Name, features.Sections) is not var (declarations, version))
+        ModuleDescription description;
+        if (_recorded?.Find(plugin, features.Sections) is { } recorded)
+        {
+            description = new ModuleDescription(plugin.Stamp, recorded);
+        }
+        else if (_files.Find(agent.Name, features.Sections) is var (declarations, version))
+        {
+            description = new ModuleDescription(version == VersionOf(plugin.Stamp) ? plugin.Stamp : null, declarations) { IsStored = true };
+        }
+        else
         {
             return false;
         }
 
-        ulong? stamp = version == VersionOf(plugin.Stamp) ? plugin.Stamp : null;
-        var description = new ModuleDescription(stamp, declarations) { IsStored = true };
         _stored[agent.Name] = description;
         agent.Recall(description);
         return true;

@@ -1,6 +1,7 @@
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Calls;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
 
 namespace MgrPlatform.Modules.Hosting;
@@ -13,13 +14,16 @@ internal sealed class DisabledModules(HostEnvironment env, ModuleDirectory modul
     private Task _verifying = Task.CompletedTask; // No command waits for it, because the stored declarations are in use meanwhile.
 
     public bool AreDescribed =>
-        !env.Options.DescribesDisabled || (_describing.IsCompleted && !modules.All.Any(static agent => agent.IsUnknown));
+        !env.Options.DescribesDisabled || (_describing.IsCompleted && !Candidates.Any(static agent => agent.IsUnknown));
 
     /// <summary>The commands of all modules that were written for ceph-mgr are listed, at least those of an earlier version.</summary>
     public bool AreCephCommandsKnown =>
-        !env.Options.DescribesDisabled || (!modules.All.Any(IsNewCephModule) && _describingCeph.IsCompleted);
+        !env.Options.DescribesDisabled || (!Candidates.Any(IsNewCephModule) && _describingCeph.IsCompleted);
 
     public Task WhenIdle => Task.WhenAll(_describing, _verifying);
+
+    /// <summary>A tool that names a working copy is about to load it.</summary>
+    private IEnumerable<ModuleAgent> Candidates => modules.All.Where(static agent => agent.Plugin?.Origin != PluginOrigin.WorkingCopy);
 
     /// <summary>Starts only when no enabled module is starting, because those have priority.</summary>
     public void Step()
@@ -27,7 +31,7 @@ internal sealed class DisabledModules(HostEnvironment env, ModuleDirectory modul
         if (env.Options.DescribesDisabled && _describing.IsCompleted
             && !modules.All.Any(static agent => agent is { State: ModuleState.Starting, MayTakeLong: false }))
         {
-            ModuleAgent[] unknown = [.. modules.All.Where(static agent => agent.IsUnknown)];
+            ModuleAgent[] unknown = [.. Candidates.Where(static agent => agent.IsUnknown)];
             if (unknown.Length > 0)
             {
                 // The manager's start waits for Ceph's modules, so no other module may delay them.
@@ -35,9 +39,9 @@ internal sealed class DisabledModules(HostEnvironment env, ModuleDirectory modul
                 _describing = cephModules.Length > 0 ? _describingCeph = DescribeAsync(cephModules) : DescribeAsync(unknown);
                 _ = _describing.ContinueWith(_ => signals.SignalChange(), TaskScheduler.Default);
             }
-            else if (_verifying.IsCompleted && modules.All.Any(static agent => agent.IsUnverified))
+            else if (_verifying.IsCompleted && Candidates.Any(static agent => agent.IsUnverified))
             {
-                _verifying = DescribeAsync([.. modules.All.Where(static agent => agent.IsUnverified)]);
+                _verifying = DescribeAsync([.. Candidates.Where(static agent => agent.IsUnverified)]);
             }
         }
     }

@@ -37,9 +37,13 @@ public sealed class ModuleDevCommandTests : IDisposable
     [Trait("tier", "slow")]
     public async Task An_author_edits_the_module_and_changes_the_cluster_at_the_prompt()
     {
-        await UntilAsync("console: https://");
+        await UntilAsync("console: type 'mgr module enable rest'");
         await UntilAsync("READY");
+        await ConverseAsync(
+            ("config set mgr mgr/prometheus/server_port 9299 && config get mgr mgr/prometheus/server_port", "9299"),
+            ("fs status", "mgr module enable fsstatus"));
         await SaveChangesAsync();
+        await AddRouteAsync();
         await AskAboutUpgradesAsync();
         await SetCountersAndDocumentsAsync();
         await SlowAndStopOsdsAsync();
@@ -65,6 +69,15 @@ public sealed class ModuleDevCommandTests : IDisposable
         await UntilAsync("Hello again, Eve!");
         await File.WriteAllTextAsync(module, code, TestContext.Current.CancellationToken);
         await UntilAsync("module hello: reloaded");
+    }
+
+    private async Task AddRouteAsync()
+    {
+        const string Route = "\n    import mgrp\n\n    @mgrp.route('GET', '/ping')\n    def ping(self, request):\n        return 1\n";
+        await File.AppendAllTextAsync(Path.Combine(_folder, "module.py"), Route, TestContext.Current.CancellationToken);
+
+        await UntilAsync("console: https://");
+        await UntilAsync("/api/v2/module/hello/routes/ping");
     }
 
     private Task SlowAndStopOsdsAsync() => ConverseAsync(

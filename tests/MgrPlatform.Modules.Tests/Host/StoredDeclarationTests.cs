@@ -1,7 +1,9 @@
+using System.Text.Json;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Hosting;
+using MgrPlatform.Modules.Runs.Declarations;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
@@ -115,6 +117,31 @@ public sealed class StoredDeclarationTests : IDisposable
 
         Assert.Contains(test.Module("exporter").Options, static option => option.Name == "old_port");
         Assert.NotNull(test.Host.Commands.Find("exporter old"));
+    }
+
+    [Theory]
+    [InlineData(null, "old_port")]
+    [InlineData("README.md", "old_port")]
+    [InlineData("module.py", "port")]
+    [InlineData("settings.txt", "port")]
+    public async Task What_the_build_has_recorded_is_used_only_for_the_same_files(string? changed, string option)
+    {
+        var sdk = Directory.CreateDirectory(Path.Combine(_folder, "sdk")).FullName;
+        Directory.CreateSymbolicLink(Path.Combine(sdk, "python"), Path.Combine(AppContext.BaseDirectory, "sdk", "python"));
+        var (recorded, folder) = (new RecordedDeclarations(), Path.Combine(Plugins, "exporter"));
+        var declarations = DeclarationReader.Read(JsonElement.Parse(Format1).GetProperty("declarations"), []);
+        recorded.Set("exporter", RecordedDeclarations.FingerprintOf(folder), sdk: "", declarations);
+        File.WriteAllBytes(Path.Combine(sdk, RecordedDeclarations.FileName), recorded.ToJson().Span);
+        if (changed is not null)
+        {
+            File.AppendAllText(Path.Combine(folder, changed), "\n");
+        }
+
+        await using var test = await TestModuleHost.StartAsync(
+            static (_, _) => { }, options => Adjust(options) with { SdkDirectory = sdk, DefersBundled = true });
+        await UntilAsync(test, static agent => agent is { State: ModuleState.Disabled, IsUnknown: false, IsUnverified: false });
+
+        Assert.Contains(test.Module("exporter").Options, known => known.Name == option);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

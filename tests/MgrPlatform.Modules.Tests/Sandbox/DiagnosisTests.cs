@@ -94,6 +94,48 @@ public sealed class DiagnosisTests
     }
 
     [Theory]
+    [InlineData("os.networkInterfaces();", "list the network interfaces; to allow it, add \"network\": {\"connect\": [PORT]}")]
+    [InlineData("import 'hoisted';", "hoisted/package.json; list the library under \"dependencies\"")]
+    public async Task An_error_of_node_that_hides_its_cause_gets_advice(string code, string advice)
+    {
+        await using var probe = await ProbeHost.CreateAsync("node", prepare: (plugins, _) =>
+        {
+            TestModuleHost.WriteFile(plugins, "node_modules/hoisted", "package.json", "{}");
+            TestModuleHost.WriteFile(plugins, "probe_js", "package.json", "{}");
+            TestModuleHost.WriteFile(plugins, "probe_js", "index.mjs", $"import os from 'node:os';\n{code}\n");
+        });
+
+        var status = await probe.Test.UntilAsync(probe.Name, static status => status.LastError.Length > 0, "failed");
+
+        Assert.Contains(advice, status.LastError, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_package_config_above_the_module_is_not_to_be_granted()
+    {
+        var denial = Find("Error: Cannot read package config /plugins/package.json: permission denied.", PluginSandbox.Strictest);
+
+        Assert.Null(denial!.Grant);
+        Assert.Contains("its own package.json", denial.Note, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_font_configuration_is_readable_because_fontconfig_hides_a_denial()
+    {
+        const string Fonts = "/etc/fonts/fonts.conf";
+        Assert.SkipUnless(File.Exists(Fonts), "fontconfig is not installed");
+        await using var probe = await ProbeHost.CreateAsync("python", prepare: static (plugins, _) => TestModuleHost.WriteFile(
+            plugins, "probe_py", "module.py", $"from mgr_module import MgrModule\nopen('{Fonts}')\nclass Module(MgrModule): pass\n"));
+
+        var status = await probe.Test.UntilAsync(
+            probe.Name, static status => status.State == ModuleState.Running || status.LastError.Length > 0, "loaded");
+
+        Assert.Empty(status.LastError);
+    }
+
+    [Theory]
+    [InlineData("Error: Cannot read package config /granted/node_modules/a/package.json: permission denied.")]
+    [InlineData("SystemError: A system error occurred: uv_interface_addresses returned Unknown system error 13")]
     [InlineData("Error EACCES: access denied")]
     [InlineData("Error EPERM: pool deletion is disabled")]
     [InlineData("module 'a' may not read 'osd_map'; add \"documents\": [\"osd_map\"] to \"capabilities\" in its plugin.json")]

@@ -35,7 +35,8 @@ internal sealed partial class ModuleRegistry(
     /// <inheritdoc cref="PluginScanner.NeedsScans"/>
     public bool NeedsScans => Scanner.NeedsScans;
 
-    public bool IsKeptWarm(ModuleAgent agent) => agent.Plugin is { Problem: null, Manifest.IsWarm: true } && IsWanted(agent);
+    public bool IsKeptWarm(ModuleAgent agent) =>
+        agent.Plugin is { Problem: null, Manifest.IsWarm: true } && IsWanted(agent) && !IsDeferred(agent);
 
     /// <summary>It is enabled, and its agent has not been notified yet.</summary>
     public bool IsAboutToStart(ModuleAgent agent) => !IsStandby && agent.State == ModuleState.Disabled && IsWanted(agent);
@@ -154,8 +155,10 @@ internal sealed partial class ModuleRegistry(
 
         // Operators disable this behind a load balancer, where only the active manager should respond.
         var isOff = role == ModuleRole.ServesStandby && env.Backend.FindCephOption("mgr_standby_modules")?.ToString() == "false";
-        return isOff ? ModuleRole.None : role;
+        return isOff || (role == ModuleRole.Warm && IsDeferred(agent)) ? ModuleRole.None : role;
     }
+
+    private bool IsDeferred(ModuleAgent agent) => env.Options.DefersBundled && agent.Plugin is { IsBundled: true };
 
     // A host that skips nothing keeps an agent without a folder, which reports the folder as missing.
     private bool IsWanted(ModuleAgent agent) => env.Backend.EnabledModules.Contains(agent.Name)

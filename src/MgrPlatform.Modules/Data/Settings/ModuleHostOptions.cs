@@ -79,6 +79,15 @@ public sealed record ModuleHostOptions
     /// </summary>
     public bool DescribesDisabled { get; init; }
 
+    /// <summary>
+    /// For a cluster that exists to run one module. A bundled module is loaded only when it is enabled and the host is active. Until
+    /// then, its declarations are those that the build has recorded.
+    /// </summary>
+    public bool DefersBundled { get; init; }
+
+    /// <summary>Returns the paths outside a plugin's directory from which it may import. Null in production.</summary>
+    public Func<Plugin, IEnumerable<string>>? FindLibraries { get; init; }
+
     /// <summary>The cluster's managers are separate from this host: they have their own modules, and never take over from it.</summary>
     public bool IsSidecar { get; init; }
 

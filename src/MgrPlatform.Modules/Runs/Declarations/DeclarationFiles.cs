@@ -19,6 +19,21 @@ internal sealed class DeclarationFiles(string stateDirectory)
 
     private readonly string _folder = Path.Combine(stateDirectory, StateFolder.Declarations);
 
+    /// <summary>Writes the members that are the same on every host.</summary>
+    public static void WriteLasting(Utf8JsonWriter json, ModuleDeclarations declarations)
+    {
+        json.WriteStartObject();
+        foreach (var member in JsonElement.Parse(declarations.Json.AsSpan()).EnumerateObject())
+        {
+            if (!Omitted.Contains(member.Name))
+            {
+                member.WriteTo(json);
+            }
+        }
+
+        json.WriteEndObject();
+    }
+
     /// <returns>The declarations, and the version that was given to <see cref="Save"/>.</returns>
     public (ModuleDeclarations Declarations, string? Version)? Find(string module, IEnumerable<DeclarationSection> sections)
     {
@@ -51,16 +66,8 @@ internal sealed class DeclarationFiles(string stateDirectory)
             json.WriteStartObject();
             json.WriteNumber("format", Format);
             json.WriteString("version", version);
-            json.WriteStartObject("declarations");
-            foreach (var member in JsonElement.Parse(declarations.Json.AsSpan()).EnumerateObject())
-            {
-                if (!Omitted.Contains(member.Name))
-                {
-                    member.WriteTo(json);
-                }
-            }
-
-            json.WriteEndObject();
+            json.WritePropertyName("declarations");
+            WriteLasting(json, declarations);
             json.WriteEndObject();
         });
         var path = PathOf(module);

@@ -33,6 +33,9 @@ public sealed record ModuleDeclarations(
     /// <summary>It has a step that converts stored data of an earlier version.</summary>
     public bool MigratesStore { get; init; }
 
+    /// <summary>False for the substitute of a module that did not load.</summary>
+    public bool AreFromRunner => !Json.IsEmpty;
+
     /// <summary>Those of the warnings that report a mistake which drops a command, such as a decorator without parentheses.</summary>
     internal ImmutableArray<string> LostCommands { get; init; } = [];
 

@@ -35,6 +35,7 @@ internal static partial class DenialReader
             return FindProcess(text, sandbox)
                 ?? FindMetadata(text, sandbox, rules, folder, hasBroker)
                 ?? FindUngrantable(text)
+                ?? FindPackage(text, rules, folder)
                 ?? FindFile(text, sandbox, rules, folder)
                 ?? FindNetwork(text, sandbox);
         }
@@ -95,6 +96,32 @@ internal static partial class DenialReader
     }
 
     private static string FullPath(Group path, string folder) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path.Value, folder));
+
+    /// <summary>Node.js reads a package.json before each import. A grant would put a local path into the package.</summary>
+    private static Denial? FindPackage(string text, LandlockRules rules, string folder)
+    {
+        if (PackageConfig().Match(text) is not { Success: true } match)
+        {
+            return null;
+        }
+
+        var path = FullPath(match.Groups["path"], folder);
+        if (rules.AllowsReading(Posix.RealPath(path) ?? path))
+        {
+            return null;
+        }
+
+        if (path.Contains("/node_modules/", StringComparison.Ordinal))
+        {
+            const string Note = "list the library under \"dependencies\" in the module's package.json, "
+                + "and install the module on a manager as a package from 'mgrp module pack'";
+            return new Denial($"open {path}", null, Note);
+        }
+
+        return Posix.IsWithin(folder, Path.GetDirectoryName(path)!)
+            ? new Denial($"open {path}", null, "give the module its own package.json, so that Node.js does not search above its directory")
+            : Reading(path);
+    }
 
     private static Denial? FindFile(string text, PluginSandbox sandbox, LandlockRules rules, string folder)
     {
@@ -164,6 +191,13 @@ internal static partial class DenialReader
 
     private static Denial? FindNetwork(string text, PluginSandbox sandbox)
     {
+        if (InterfaceList().IsMatch(text))
+        {
+            return sandbox.Connect.IsEmpty && sandbox.Listen.IsEmpty
+                ? new Denial("list the network interfaces", "\"network\": {\"connect\": [PORT]}", " (any network grant allows that)")
+                : null;
+        }
+
         var isLookup = sandbox.Connect.IsEmpty && FailedLookup().IsMatch(text);
         if (!isLookup && !(DeniedSocket().IsMatch(text) && NetworkWord().IsMatch(text)))
         {
@@ -192,8 +226,15 @@ internal static partial class DenialReader
 
     private static string Quote(string text) => $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
 
-    [GeneratedRegex("denied|EACCES|EPERM|not permitted|name resolution|not known|EAI_AGAIN|ENOTFOUND|temporarily unavailable")]
+    [GeneratedRegex(
+        "denied|EACCES|EPERM|not permitted|name resolution|not known|EAI_AGAIN|ENOTFOUND|temporarily unavailable|system error 13")]
     private static partial Regex AnyDenial();
+
+    [GeneratedRegex(@"Cannot read package config (?<path>/[^\n]{1,1000}?package\.json): permission denied", Plain)]
+    private static partial Regex PackageConfig();
+
+    [GeneratedRegex(@"uv_interface_addresses returned Unknown system error 13\b|\b(if_nameindex|net_if_addrs)\(", Plain)]
+    private static partial Regex InterfaceList();
 
     [GeneratedRegex(@"\[Errno 1\]|EPERM|Operation not permitted")]
     private static partial Regex NotPermitted();

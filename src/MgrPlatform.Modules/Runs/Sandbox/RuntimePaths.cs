@@ -20,7 +20,7 @@ internal static class RuntimePaths
     public static string[] Settings { get; } = ExistingOutsideUsr(
         "/proc", "/sys/devices/system/cpu", "/sys/fs/cgroup", "/dev/urandom", "/dev/random", "/dev/zero", "/etc/ld.so.cache",
         "/etc/localtime", "/etc/pki/tls/openssl.d", "/etc/crypto-policies", "/etc/mime.types", "/etc/os-release", "/etc/passwd",
-        "/etc/group");
+        "/etc/group", "/etc/fonts");
 
     /// <summary>For name resolution. Tools replace these files while a module runs.</summary>
     public static string[] Network { get; } =
@@ -36,6 +36,11 @@ internal static class RuntimePaths
         if (plugin.IsCephPlugin && CephModules.FindFolder(options.PluginPaths) is { } ceph)
         {
             paths.Add(ceph);
+        }
+
+        if (plugin.Origin != PluginOrigin.Package && options.FindLibraries is { } findLibraries)
+        {
+            paths.AddRange(findLibraries(plugin));
         }
 
         if (plugin.Language == PluginLanguage.DotNet)

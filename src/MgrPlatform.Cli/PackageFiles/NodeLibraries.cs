@@ -3,7 +3,7 @@ using MgrPlatform.Linux;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Cli.Packages;
+namespace MgrPlatform.Cli.PackageFiles;
 
 /// <summary>
 /// Builds a package's <c>node_modules</c> from the dependency graph, as Node.js resolves it. A copy of the directory would not do:
@@ -25,10 +25,22 @@ internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFi
 
     private string ModulesFolder => Path.Combine(_plugin.Folder, Modules);
 
+    /// <summary>A workspace, or a <c>file:</c> or <c>link:</c> dependency.</summary>
+    public static bool IsAuthors(string folder) => !folder.Contains($"/{Modules}/", StringComparison.Ordinal);
+
     /// <exception cref="CommandLineException">A dependency is not installed, or a limit is exceeded.</exception>
     public void Add()
     {
         RefuseMissing();
+        Visit(files.Add);
+        files.Add(ModulesFolder, Modules, (path, entry) => entry.IsDirectory || entry.Name is ['.', ..] or NodePackage.Sdk
+            || ignored.ExcludesFromLibrary(path, isDirectory: false));
+    }
+
+    /// <summary>Calls the visitor for each library of the package, with the arguments of <see cref="FileSet.Add"/>.</summary>
+    /// <exception cref="CommandLineException">A limit is exceeded.</exception>
+    public void Visit(Action<string, string, Func<string, FolderEntry, bool>> visitor)
+    {
         Library[] declared = [.. Resolve(_plugin, _plugin.Names("dependencies", "optionalDependencies"))];
         Library[] installed = [.. Resolve(_plugin, InstalledNames())];
 
@@ -44,11 +56,15 @@ internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFi
 
         while (_unlinked.TryDequeue(out var path))
         {
+            var isAuthors = IsAuthors(_placed[path]);
+            visitor(_placed[path], path, (inner, entry) =>
+                inner == $"{path}/{Modules}"
+                || entry.Name is ".bin" or ".cache" or ".git" or ".env" or ".npmrc"
+                || ignored.ExcludesAsForeign(inner, entry.IsDirectory)
+                || ignored.ExcludesFromLibrary(inner, entry.IsDirectory)
+                || (isAuthors && defaults.Excludes(inner, entry)));
             PlaceDependencies(path);
         }
-
-        files.Add(ModulesFolder, Modules, (path, entry) => entry.IsDirectory || entry.Name is ['.', ..] or NodePackage.Sdk
-            || ignored.ExcludesFromLibrary(path, isDirectory: false));
     }
 
     private static IEnumerable<Library> Resolve(NodePackage package, IEnumerable<string> names) =>
@@ -153,19 +169,10 @@ internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFi
     {
         files.CheckLimits(path);
         _placed[path] = folder;
-        if (ignored.ExcludesFromLibrary(path, isDirectory: true))
+        if (!ignored.ExcludesFromLibrary(path, isDirectory: true))
         {
-            return;
+            _unlinked.Enqueue(path);
         }
-
-        _unlinked.Enqueue(path);
-        var isAuthors = !folder.Contains($"/{Modules}/", StringComparison.Ordinal); // A workspace, or a `file:` or `link:` dependency.
-        files.Add(folder, path, (inner, entry) =>
-            inner == $"{path}/{Modules}"
-            || entry.Name is ".bin" or ".cache" or ".git" or ".env" or ".npmrc"
-            || ignored.ExcludesAsForeign(inner, entry.IsDirectory)
-            || ignored.ExcludesFromLibrary(inner, entry.IsDirectory)
-            || (isAuthors && defaults.Excludes(inner, entry)));
     }
 
     private sealed record Library(string Name, string Folder);

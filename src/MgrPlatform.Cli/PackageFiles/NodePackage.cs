@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Linux;
 
-namespace MgrPlatform.Cli.Packages;
+namespace MgrPlatform.Cli.PackageFiles;
 
 /// <summary>A directory that Node.js treats as a package, with or without a <c>package.json</c>.</summary>
 /// <param name="folder">A path without symbolic links, because Node.js resolves dependencies from there.</param>

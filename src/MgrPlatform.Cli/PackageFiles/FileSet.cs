@@ -1,7 +1,7 @@
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Cli.Packages;
+namespace MgrPlatform.Cli.PackageFiles;
 
 /// <summary>The files that go into a package.</summary>
 internal sealed class FileSet

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Runs.Packages;
 
-namespace MgrPlatform.Cli.Packages;
+namespace MgrPlatform.Cli.PackageFiles;
 
 /// <summary>Decides which of the author's files stay out of a package although no pattern excludes them, and names them.</summary>
 internal sealed partial class DefaultExclusions(IgnoreFile ignored)
