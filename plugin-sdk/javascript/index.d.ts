@@ -185,7 +185,14 @@ export interface RemoteCall {
   readonly signal: AbortSignal;
 }
 
-export type MethodTable<M = Mgr> = { [method: string]: (args: any[], mgr: M, call: RemoteCall) => unknown };
+/** A method for other modules, with its settings. */
+export interface Method<M = Mgr> {
+  /** It changes nothing, so a module in observe mode may call it. The manager trusts this. */
+  readOnly?: boolean;
+  handler: (args: any[], mgr: M, call: RemoteCall) => unknown;
+}
+
+export type MethodTable<M = Mgr> = { [method: string]: Method<M>['handler'] | Method<M> };
 
 // ---- The manager, as a module sees it.
 
@@ -498,7 +505,7 @@ export abstract class MgrModule<O extends OptionTable = any, X extends MetricTab
   static routes?: Record<string, Omit<Route<string, Mgr>, 'handler'> & { handler: string | Route<string, Mgr>['handler'] }>;
   static commands?: Record<string, Omit<Command<any, any>, 'handler'> & { handler: string | Command<any, any>['handler'] }>;
   static notify?: Record<string, string | ((event: NotifyEvent<any>, mgr: Mgr) => void | Promise<void>)>;
-  static methods?: Record<string, string | ((args: any[], mgr: Mgr, call: RemoteCall) => unknown)>;
+  static methods?: Record<string, string | Method['handler'] | (Omit<Method, 'handler'> & { handler: string | Method['handler'] })>;
   constructor(mgr: Mgr<O, X>);
   protected readonly mgr: Mgr<O, X>;
 }

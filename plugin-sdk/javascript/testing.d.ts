@@ -16,6 +16,8 @@ export interface ClusterOptions {
   options?: Record<string, string | number | boolean>;
   /** Starts the module in observe mode, as a sidecar does by default. */
   observe?: boolean;
+  /** Other modules, which start first. Each is a plugin's directory, a package or a bundled module's name. */
+  modules?: (string | URL)[];
 }
 
 export interface ClusterResponse {

@@ -24,6 +24,7 @@ from mgrp_runtime.metrics import Counter, Gauge, Histogram
 from mgrp_runtime.pg_fields import PgStats
 from mgrp_runtime.pg_statistics import pg_stats
 from mgrp_runtime.placement import PlacementLimit, PlacementModel, PlacementPg, PlacementPool, ShardMove, WhatIfResult, placement_model
+from mgrp_runtime.read_only_methods import read_only
 from mgrp_runtime.records import (FixReview, PlacementBucket, PlacementOsd, PreviewFailure, PreviewOsd, PreviewReason, PreviewResult,
                                   PreviewSpace, PreviewState, PreviewStep, PreviewUsage, ProposedFix, RuleLevel, RuleNeeds, RuleShortage)
 from mgrp_runtime.routes import Request, Response, call_route, route
@@ -43,7 +44,7 @@ __all__ = [
     "PreviewFailure", "PreviewOsd", "PreviewReason", "PreviewResult", "PreviewSpace", "PreviewState", "PreviewStep", "PreviewUsage",
     "placement_model",
     "PgStats", "pg_stats",
-    "call_route", "command_caller", "cron", "every", "listen", "now", "parse_duration", "route", "send_line",
+    "call_route", "command_caller", "cron", "every", "listen", "now", "parse_duration", "read_only", "route", "send_line",
     "Job", "JobStep", "get_job", "job", "list_jobs", "start_job",
     "Transaction", "transaction",
 ]

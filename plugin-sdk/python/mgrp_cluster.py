@@ -11,7 +11,7 @@ import json
 import os
 import subprocess
 import sys
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple, Optional, Union
 
 __all__ = ["Cluster", "ClusterError", "ClusterEvent", "ClusterResponse", "ClusterStream"]
@@ -90,11 +90,14 @@ class Cluster:
 
     def __init__(self, plugin: _Path, *, osds: Optional[int] = None, pgs: Optional[int] = None, snapshot: Optional[_Path] = None,
                  db_size: Optional[str] = None, options: Optional[Mapping[str, Union[str, int, float, bool]]] = None,
-                 store: Optional[_Path] = None, observe: bool = False) -> None:
+                 store: Optional[_Path] = None, observe: bool = False, modules: Iterable[_Path] = ()) -> None:
         command = [os.environ.get("MGRP") or "mgrp", "module", "test-cluster", os.path.abspath(plugin), "--python", sys.executable]
         for flag, value in (("--osds", osds), ("--pgs", pgs), ("--from", snapshot), ("--db-size", db_size), ("--store", store)):
             if value is not None:
                 command += [flag, str(value)]
+        if isinstance(modules, str):
+            raise TypeError(f"modules must be a list, such as [{modules!r}]")
+        command += [f"--with={os.fspath(module)}" for module in modules]
         if observe:
             command.append("--observe")
         for name, setting in (options or {}).items():

@@ -35,6 +35,7 @@ public sealed class Cluster : IAsyncDisposable
         arguments.AddRange(options?.DbSize is { } dbSize ? ["--db-size", dbSize] : []);
         arguments.AddRange(options?.Store is { } store ? ["--store", TestFiles.Find(store)] : []);
         arguments.AddRange(options?.Options.Select(static option => $"--option={option.Key}={option.Value}") ?? []);
+        arguments.AddRange(options?.Modules.Select(static module => $"--with={TestFiles.FindModule(module)}") ?? []);
         arguments.AddRange(options is { Observe: true } ? ["--observe"] : []);
         arguments.AddRange(["--build-cache", SharedBuilds.Folder]);
         var cluster = new Cluster(StartProcess(arguments));

@@ -21,6 +21,9 @@ public sealed class ClusterOptions
     /// <summary>Starts the module in observe mode, as a sidecar does by default.</summary>
     public bool Observe { get; init; }
 
+    /// <summary>Other modules, which start first. Each is a plugin's directory, a package or a bundled module's name.</summary>
+    public IList<string> Modules { get; } = [];
+
     /// <summary>The module's options, which are set before it starts.</summary>
     public IDictionary<string, string> Options { get; } = new Dictionary<string, string>();
 }

@@ -373,7 +373,7 @@ public sealed class ConformanceModule : MgrModule
     [RemoteMethod]
     public void SetLevel(double value) => _level.Set(value);
 
-    [RemoteMethod]
+    [RemoteMethod(ReadOnly = true)]
     public long Add(long a, long b) => a + b;
 
     [RemoteMethod]

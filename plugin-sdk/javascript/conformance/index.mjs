@@ -320,7 +320,7 @@ export default defineModule({
   },
 
   methods: {
-    add: ([a, b]) => a + b,
+    add: { readOnly: true, handler: ([a, b]) => a + b },
     set_level: ([value], mgr) => mgr.metrics.level.set(value),
     fail() {
       throw new Error('remote broke');

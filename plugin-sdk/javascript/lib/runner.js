@@ -10,6 +10,7 @@ const { JobSteps, declareJobs } = require('./jobs.js');
 const { loadDefinition, placeOf, sourceAt } = require('./load.js');
 const { ModuleLog } = require('./log.js');
 const { reportLostCommands } = require('./lost-commands.js');
+const { declareMethods, handlerOfMethod } = require('./methods.js');
 const { MetricRegistry } = require('./metrics.js');
 const { Mgr } = require('./mgr.js');
 const { Options, declareOptions } = require('./options.js');
@@ -178,6 +179,7 @@ class Runner {
         exports_state: typeof this.#target.exportState === 'function',
         imports_state: typeof this.#target.importState === 'function',
         migrates_store: typeof this.#target.migrateStore === 'function',
+        ...declareMethods(this.#declared.methods, warnings),
         warnings,
         ...reportLostCommands(this.#declared, this.#target, this.#commands.size, params),
       };
@@ -197,7 +199,7 @@ class Runner {
     }
     for (const name of ['notify', 'methods']) {
       for (const [key, value] of Object.entries(this.#declared[name] ?? {})) {
-        this.#handlerOf(value, `${name}.${key}`);
+        this.#handlerOf(name === 'methods' ? handlerOfMethod(value) : value, `${name}.${key}`);
       }
     }
   }
@@ -356,7 +358,8 @@ class Runner {
       throw new RpcError(-32000, `${this.#mgr?.name} has no method "${method}" for other modules`, { errno: -2 });
     }
     try {
-      return { value: await this.#handlerOf(methods[method], method)(args, this.#mgr, { caller, kwargs, signal }) ?? null };
+      const handler = this.#handlerOf(handlerOfMethod(methods[method]), method);
+      return { value: await handler(args, this.#mgr, { caller, kwargs, signal }) ?? null };
     } catch (error) {
       throw moduleFault(error, error instanceof CommandError ? { deliberate: true } : {});
     }

@@ -344,6 +344,7 @@ class Module(MgrModule):
     def set_level(self, value: float) -> None:
         self.level.set(value)
 
+    @mgrp.read_only
     def add(self, a: int, b: int) -> int:
         return a + b
 

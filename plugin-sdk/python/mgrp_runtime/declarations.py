@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import enum
 
-from . import scope
+from . import read_only_methods, scope
 from .commands import is_for_ceph_mgr
 from .event_loop import finish
 from .handlers import Handlers
@@ -62,6 +62,7 @@ class Declarations:
             "imports_state": self._overrides("import_state") and is_hook(self._cls, "import_state", arguments=1),
             # MgrModule has no default: it would hide a mixin's method of this name, and close an existing one to other modules.
             "migrates_store": callable(getattr(self._cls, "migrate_store", None)),
+            **read_only_methods.declaration(self._cls),
             "warnings": self.warnings,
             **({"notes": self.notes} if self.notes else {}),
         }

@@ -8,6 +8,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
 from fake_host import CallFailed  # noqa: E402
 from runner_case import RunnerTest  # noqa: E402
+from mgrp_runtime.read_only_methods import declaration, read_only  # noqa: E402
 
 
 class Spec:
@@ -18,6 +19,30 @@ class Spec:
 
     def __init__(self, kind: str):
         self.kind = kind
+
+
+class ReadOnly(unittest.TestCase):
+
+    def test_an_inherited_method_keeps_its_mark_and_an_override_loses_it(self):
+        class Base:
+            @read_only
+            def kept(self):
+                return 1
+
+            @read_only
+            def replaced(self):
+                return 1
+
+        class Module(Base):
+            def replaced(self):
+                return 2
+
+            @read_only
+            @staticmethod
+            def static():
+                return 3
+
+        self.assertEqual(declaration(Module), {"read_only_methods": ["kept", "static"]})
 
 
 class Remote(RunnerTest):

@@ -64,7 +64,7 @@ internal static class CheckCommand
         var storage = new StorageOptions();
         storage.AddTo(command);
         options.AddTo(command);
-        options.AddStore(command);
+        options.AddStoreAndModules(command);
         command.SetAction((parsed, cancellationToken) =>
             run(output => CheckAsync(parsed, output, cancellationToken), parsed.InvocationConfiguration.Output));
         return command;
@@ -73,20 +73,21 @@ internal static class CheckCommand
         {
             using var package = acceptsPackage ? UnpackedPackage.IfPackage(parsed.GetRequiredValue(path), cancellationToken) : null;
             var plugin = package?.Plugin ?? SinglePlugin.Read(parsed.GetRequiredValue(path));
+            using var others = options.ModulesIn(parsed, plugin, cancellationToken);
             var (offline, now) = (parsed.GetValue(skip) ? null : new OfflineMode(), DateTimeOffset.UtcNow);
 
             // The clock stands still, so that no schedule becomes due while the module has the network.
-            var cluster = storage.Apply(parsed, options.ClusterFor(parsed, plugin)) with
+            var cluster = storage.Apply(parsed, options.ClusterFor(parsed, plugin, others)) with
             {
                 AdjustManager = manager => manager with { AdjustHost = host => host with { WorkClock = () => now, Offline = offline } },
             };
-            return await RunAsync(plugin, package?.Contents, cluster, options.StateIn(parsed), output, cancellationToken);
+            return await RunAsync(plugin, others, package?.Contents, cluster, options.StateIn(parsed), output, cancellationToken);
         }
     }
 
     /// <param name="package">Null for a directory, whose files for other platforms may not be packed.</param>
     private static async Task<CheckOutcome> RunAsync(
-        Plugin plugin, PackageContents? package, DevOptions options, StartState given, TextWriter output,
+        Plugin plugin, OtherModules others, PackageContents? package, DevOptions options, StartState given, TextWriter output,
         CancellationToken cancellationToken)
     {
         var result = LoadResult.Inspect(plugin);
@@ -107,10 +108,21 @@ internal static class CheckCommand
                         return;
                     }
 
-                    (result, problems) = await TryAsync(cluster, plugin, given, output, cancellationToken);
+                    if (await others.EnableAsync(cluster, cancellationToken) is [_, ..] obstacles)
+                    {
+                        problems = obstacles;
+                        return;
+                    }
+
+                    (result, problems) = await TryAsync(cluster, plugin, others, given, output, cancellationToken);
                     denied = cluster.Managers.Active?.Probe?.Host.ListDenied(plugin.Name) ?? [];
                 },
                 cancellationToken);
+        }
+
+        foreach (var note in others.Notes)
+        {
+            output.WriteLine($"  note     {note}");
         }
 
         return new CheckOutcome(plugin, result, problems, denied);
@@ -135,7 +147,7 @@ internal static class CheckCommand
     /// <summary>Runs it for a moment, and prints what it declares.</summary>
     /// <returns>The result of loading it, and what went wrong while it ran, such as an exception or a denied call.</returns>
     private static async Task<(LoadResult Result, List<string> Problems)> TryAsync(
-        LocalCluster cluster, Plugin plugin, StartState given, TextWriter output, CancellationToken cancellationToken)
+        LocalCluster cluster, Plugin plugin, OtherModules others, StartState given, TextWriter output, CancellationToken cancellationToken)
     {
         ConcurrentQueue<string> remarks = new();
         var remark = ModuleLog.PrefixOf(plugin.Name, ModuleLog.HostSource);
@@ -210,7 +222,7 @@ internal static class CheckCommand
         List<string> problems = [.. remarks.Except(result.Errors).Except(result.Notes)];
         if (host.Options.Offline is { } offline && problems.Count == 0 && result.Errors.IsEmpty)
         {
-            var trial = new HandlerCheck(host, plugin, offline, cluster.Replay, remarks);
+            var trial = new HandlerCheck(host, plugin, others, offline, cluster.Replay, remarks);
             await trial.RunAsync(token => WhenIdleAsync(cluster, plugin, token), cancellationToken);
             trial.Lines.ForEach(output.WriteLine);
             problems.AddRange(trial.Problems);

@@ -12,7 +12,7 @@ namespace MgrPlatform.Cli.Plugins;
 /// <summary>Runs each handler of a module that needs no input once, in observe mode and without the network.</summary>
 /// <param name="warnings">Receives the host's warnings about the module, which include the tracebacks.</param>
 internal sealed class HandlerCheck(
-    ModuleHost host, Plugin plugin, OfflineMode offline, CommandReplay replay, ConcurrentQueue<string> warnings)
+    ModuleHost host, Plugin plugin, OtherModules others, OfflineMode offline, CommandReplay replay, ConcurrentQueue<string> warnings)
 {
     private static readonly TimeSpan HandlerTimeout = TimeSpan.FromSeconds(25);
 
@@ -49,26 +49,41 @@ internal sealed class HandlerCheck(
             return "the module uses librados, which needs a real cluster";
         }
 
-        var observe = new JsonObject { ["prefix"] = "module mode", ["module"] = plugin.Name, ["mode"] = "observe" };
+        // A handler can reach the network or change the cluster through the modules that it calls.
+        foreach (var module in others.Plugins.Append(plugin).Select(static each => each.Name))
+        {
+            if (await IsolateAsync(module, whenIdle, cancellationToken) is { } obstacle)
+            {
+                return obstacle;
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<string?> IsolateAsync(string module, Func<CancellationToken, Task> whenIdle, CancellationToken cancellationToken)
+    {
+        var observe = new JsonObject { ["prefix"] = "module mode", ["module"] = module, ["mode"] = "observe" };
         if (await ExecuteAsync(observe, cancellationToken) is { IsSuccess: false } refused)
         {
             return refused.Status;
         }
 
-        if (host.IsOffline(plugin.Name))
+        if (host.IsOffline(module))
         {
             return null;
         }
 
         offline.IsOn = true;
-        var problem = await host.ReloadAsync(plugin.Name, cancellationToken);
+        var problem = await host.ReloadAsync(module, cancellationToken);
         await whenIdle(cancellationToken);
-        if (problem is not null || Status.Restarts > 0)
+        var subject = module == plugin.Name ? "the module" : $"the module {module}";
+        if (problem is not null || host.Modules.Single(status => status.Name == module).Restarts > 0)
         {
-            return "the module does not start in observe mode without the network";
+            return $"{subject} does not start in observe mode without the network";
         }
 
-        return host.IsOffline(plugin.Name) ? null : "the module cannot be sandboxed, so it could reach the network";
+        return host.IsOffline(module) ? null : $"{subject} cannot be sandboxed, so it could reach the network";
     }
 
     private async Task TryAsync(Handler handler, CancellationToken cancellationToken)
@@ -90,6 +105,10 @@ internal sealed class HandlerCheck(
         if (!isDenied && timeout.IsCancellationRequested)
         {
             Print("note", $"{handler.Name} did not finish within {HandlerTimeout.TotalSeconds:0} s");
+        }
+        else if (!isDenied && (hasThrown || !result.IsSuccess) && FindMissingModule(result) is { } required)
+        {
+            Print("note", $"{handler.Name} can be checked only with the module {required}");
         }
         else if (!isDenied && (hasThrown || !result.IsSuccess) && missing.TryPeek(out var reason))
         {
@@ -113,6 +132,10 @@ internal sealed class HandlerCheck(
             Problems.Add($"{handler.Name}: {(warnings.IsEmpty ? result.Status : string.Join('\n', warnings))}");
         }
     }
+
+    /// <summary>The required module whose absence has failed the handler. Any other failure is still a problem.</summary>
+    private string? FindMissingModule(CommandResult result) => others.Missing.FirstOrDefault(name =>
+        warnings.Append(result.Status).Any(text => text.Contains($"there is no module '{name}'", StringComparison.Ordinal)));
 
     /// <returns>The number of the last action that failed because observe mode held it back, or 0.</returns>
     private async Task<long> FindLastHeldAsync(CancellationToken cancellationToken)

@@ -29,7 +29,7 @@ internal sealed class LiveDevOptions
 
     /// <returns>Null if the command line names no cluster.</returns>
     /// <exception cref="CommandLineException">The options contradict each other.</exception>
-    public LiveDevSession? CreateSession(ParseResult parsed, Plugin plugin, DevOptions options)
+    public LiveDevSession? CreateSession(ParseResult parsed, Plugin plugin, OtherModules others, DevOptions options)
     {
         string? FindGiven(params string[] names) =>
             Array.Find(names, name => parsed.GetResult(name) is System.CommandLine.Parsing.OptionResult { Implicit: false });
@@ -51,6 +51,7 @@ internal sealed class LiveDevOptions
             : new LiveDevSession(plugin, options, _connection.ToArguments(parsed), parsed.GetValue(_act), parsed.GetValue(_record))
             {
                 KeptReplies = parsed.GetValue(_keep) ?? [],
+                Others = others.Plugins,
             };
     }
 }

@@ -28,6 +28,9 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
     /// <summary>The values of <c>--keep-reply</c>.</summary>
     public string[] KeptReplies { get; init; } = [];
 
+    /// <summary>The modules of <c>--with</c>.</summary>
+    public IReadOnlyList<Plugin> Others { get; init; } = [];
+
     /// <summary>Runs until it is cancelled, or until the sidecar fails.</summary>
     public async Task RunAsync(StartState given, DevTerminal terminal, CancellationToken cancellationToken)
     {
@@ -107,7 +110,8 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
     {
         var host = new ModuleHostOptions
         {
-            PluginPaths = [plugin.Folder, Path.Combine(ModuleCandidate.BundledPath, "rest")],
+            PluginPaths =
+                [plugin.Folder, .. Others.Select(static other => other.Folder), Path.Combine(ModuleCandidate.BundledPath, "rest")],
             StateDirectory = Path.Combine(directory.FullPath, "state"),
             LogDirectory = directory.FullPath,
             SdkDirectory = SdkDirectory.FullPath,
@@ -119,7 +123,11 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
             FindLibraries = options.FindLibraries,
             Interceptor = recording?.Recorder,
         };
-        return new SidecarOptions(host, directory.SidecarStore) { Acts = acts, InitialModules = ["rest"] };
+        return new SidecarOptions(host, directory.SidecarStore)
+        {
+            Acts = acts,
+            InitialModules = [.. Others.Select(static other => other.Name).Union(["rest"])],
+        };
     }
 
     private static Task WaitForStartAsync(SidecarHost sidecar, DevTerminal terminal, CancellationToken cancellationToken)

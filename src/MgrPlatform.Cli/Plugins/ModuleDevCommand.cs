@@ -32,18 +32,19 @@ internal static class ModuleDevCommand
         var storage = new StorageOptions();
         storage.AddTo(command);
         options.AddTo(command);
-        options.AddStore(command);
+        options.AddStoreAndModules(command);
         options.Run.AddLogLevel(command);
         options.Run.AddHold(command);
         var live = new LiveDevOptions();
         live.AddTo(command);
         var debugFlags = new DebugFlags();
         debugFlags.AddTo(command);
-        command.SetAction((parsed, cancellationToken) =>
+        command.SetAction(async (parsed, cancellationToken) =>
         {
             var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
             var debug = debugFlags.Read(parsed, plugin.Name);
-            var cluster = options.ClusterFor(parsed, plugin) with
+            using var others = options.ModulesIn(parsed, plugin, cancellationToken);
+            var cluster = options.ClusterFor(parsed, plugin, others) with
             {
                 Directory = parsed.GetValue(directory) is { Length: > 0 } kept ? OutsideOf(plugin, kept) : "",
                 Monitors = null,
@@ -55,8 +56,8 @@ internal static class ModuleDevCommand
                 LogLevel = options.Run.LogLevelOf(parsed),
                 IsHeld = options.Run.IsHeld(parsed),
             };
-            var session = live.CreateSession(parsed, plugin, cluster);
-            return RunAsync(plugin, storage.Apply(parsed, cluster), options.StateIn(parsed), session, cancellationToken);
+            var session = live.CreateSession(parsed, plugin, others, cluster);
+            return await RunAsync(plugin, others, storage.Apply(parsed, cluster), options.StateIn(parsed), session, cancellationToken);
         });
         return command;
     }
@@ -67,10 +68,15 @@ internal static class ModuleDevCommand
         : Path.GetFullPath(directory);
 
     private static async Task<int> RunAsync(
-        Plugin plugin, DevOptions options, StartState given, LiveDevSession? live, CancellationToken cancellationToken)
+        Plugin plugin, OtherModules others, DevOptions options, StartState given, LiveDevSession? live, CancellationToken cancellationToken)
     {
         SinglePlugin.Inspect(live is null ? plugin : PluginCatalog.Read(plugin.Folder, PluginOrigin.Explicit));
         var terminal = new DevTerminal(TimeProvider.System);
+        foreach (var note in live is null ? others.Notes : [])
+        {
+            terminal.Print(LogLevel.Warning, note);
+        }
+
         using var stopping = cancellationToken.Register(() => terminal.Print("Stopping. Press Ctrl-C again to exit without waiting."));
         try
         {
@@ -92,8 +98,12 @@ internal static class ModuleDevCommand
             var news = new ModuleStartReporter(terminal.CreateProgress());
             cluster.Managers.Echo = (level, category, line) => Echo(terminal, plugin.Name, level, category, line);
             cluster.Managers.ModuleChanged += news.Show;
-            await news.RunAsync(async () => news.Show(
-                $"mgr.{cluster.Admin.MgrMap?.ActiveName}", await SinglePlugin.EnableAsync(cluster, plugin, given, cancellationToken)));
+            await news.RunAsync(async () =>
+            {
+                await others.EnableAsync(cluster, cancellationToken); // A failure is shown, and a save may fix it.
+                var status = await SinglePlugin.EnableAsync(cluster, plugin, given, cancellationToken);
+                news.Show($"mgr.{cluster.Admin.MgrMap?.ActiveName}", status);
+            });
             var rest = new OnDemandRest(cluster, plugin, terminal);
             await rest.StartAsync(cancellationToken);
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);

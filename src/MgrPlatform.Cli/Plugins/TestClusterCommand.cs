@@ -26,7 +26,7 @@ internal static class TestClusterCommand
         var (run, storage) = (new StartOptions(), new StorageOptions());
         storage.AddTo(command);
         run.AddTo(command);
-        run.AddStore(command);
+        run.AddStoreAndModules(command);
         var observe = new Option<bool>("--observe") { Description = "Start the module in observe mode" };
         var cache = new Option<string>("--build-cache")
         {
@@ -45,13 +45,22 @@ internal static class TestClusterCommand
                 SinglePlugin.Inspect(plugin);
                 var clock = new TestClock();
                 var scrubs = new ScrubOrders();
-                var options = ForTests(storage.Apply(parsed, run.ClusterFor(parsed, plugin)), clock, scrubs, parsed.GetValue(cache));
+                using var others = run.ModulesIn(parsed, plugin, cancellationToken);
+                var options = storage.Apply(parsed, run.ClusterFor(parsed, plugin, others));
+                options = ForTests(options, clock, scrubs, parsed.GetValue(cache));
                 await SinglePlugin.WithClusterAsync(plugin, options, PrintWarning, StartAsync, cancellationToken);
                 return ExitCode.Success;
 
                 async Task StartAsync(LocalCluster cluster)
                 {
-                    cluster.Managers.Echo = (level, category, line) => PrintWarning(category == plugin.Name ? level : LogLevel.Debug, line);
+                    HashSet<string> names = [plugin.Name, .. others.Plugins.Select(static other => other.Name)];
+                    cluster.Managers.Echo =
+                        (level, category, line) => PrintWarning(names.Contains(category) ? level : LogLevel.Debug, line);
+                    if (await others.EnableAsync(cluster, cancellationToken) is [var obstacle, ..])
+                    {
+                        throw new CommandLineException(obstacle);
+                    }
+
                     if (parsed.GetValue(observe))
                     {
                         await ObserveAsync(cluster, plugin.Name, cancellationToken);

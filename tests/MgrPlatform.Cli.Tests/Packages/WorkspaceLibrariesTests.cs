@@ -1,5 +1,4 @@
 using MgrPlatform.Cli.PackageFiles;
-using MgrPlatform.Linux;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
@@ -68,7 +67,10 @@ public sealed class WorkspaceLibrariesTests : IDisposable
 
     private IEnumerable<string> FindReadable()
     {
-        var granted = WorkspaceLibraries.Find(PluginCatalog.Read(_plugin.Path)).Select(static path => Posix.RealPath(path)!).ToList();
-        return Shipped.Concat(Others).Where(file => granted.Exists(path => Posix.IsWithin($"{_plugin.Parent}/{file}", path)));
+        var granted = WorkspaceLibraries.Find(PluginCatalog.Read(_plugin.Path))
+            .Select(static path => File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path)
+            .ToList();
+        return Shipped.Concat(Others).Where(
+            file => granted.Exists(path => $"{_plugin.Parent}/{file}/".StartsWith($"{path}/", StringComparison.Ordinal)));
     }
 }

@@ -40,8 +40,7 @@ public sealed class ModuleDevCommandTests : IDisposable
         await UntilAsync("console: type 'mgr module enable rest'");
         await UntilAsync("READY");
         await ConverseAsync(
-            ("config set mgr mgr/prometheus/server_port 9299 && config get mgr mgr/prometheus/server_port", "9299"),
-            ("fs status", "mgr module enable fsstatus"));
+            ("config set mgr mgr/prometheus/server_port 9299 && config get mgr mgr/prometheus/server_port", "9299"));
         await SaveChangesAsync();
         await AddRouteAsync();
         await AskAboutUpgradesAsync();

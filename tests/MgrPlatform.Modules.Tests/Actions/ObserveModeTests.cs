@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Features.Actions;
 using MgrPlatform.Modules.Tests.Services;
@@ -196,6 +197,30 @@ public sealed class ObserveModeTests : IAsyncDisposable
         Assert.Equal(
             ["config set who=mgr name=mgr/other/active value=true", "remote other.wipe"],
             Actions().Select(static action => action.Command));
+    }
+
+    [Fact]
+    public async Task An_observed_module_calls_only_the_read_only_methods_of_another()
+    {
+        await _host.RunAsync("other", """{"read_only_methods": ["count"]}""", static call => call.Reply("""{"value": 3}"""));
+        var agent = await ObserveAsync("{}");
+
+        var read = await _host.CallAsync(agent, "remote", """{"module": "other", "method": "count"}""");
+        var held = await _host.CallAsync(agent, "remote", """{"module": "other", "method": "wipe"}""");
+
+        Assert.Equal(("""{"value":3}""", """{"value":null}"""), (read.ToJsonString(), held.ToJsonString()));
+        Assert.Equal("remote other.wipe", Assert.Single(Actions()).Command);
+    }
+
+    [Fact]
+    public async Task A_call_that_passed_as_a_read_does_not_reach_code_in_which_the_method_is_not_read_only()
+    {
+        var other = await _host.RunAsync("other", "{}", static call => call.Reply("""{"value": 3}"""));
+
+        var error = await Assert.ThrowsAsync<ModuleCallException>(
+            () => other.RemoteAsync("count", mustBeReadOnly: true, static _ => { }, Token));
+
+        Assert.Equal(-Errno.TryAgain, error.Errno);
     }
 
     [Theory]

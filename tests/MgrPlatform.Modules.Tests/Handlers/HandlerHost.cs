@@ -81,7 +81,7 @@ internal sealed class HandlerHost(TestModuleHost test, string module, HandlerHos
 
     public Task<JsonElement> CallMethodAsync()
     {
-        return Agent.RemoteAsync("ask", WriteCall, Token);
+        return Agent.RemoteAsync("ask", mustBeReadOnly: false, WriteCall, Token);
 
         static void WriteCall(Utf8JsonWriter writer)
         {

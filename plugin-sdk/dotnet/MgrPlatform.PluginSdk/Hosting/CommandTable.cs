@@ -22,10 +22,12 @@ internal sealed class CommandTable
 
             if (method.GetCustomAttribute<RemoteMethodAttribute>() is { } remote)
             {
-                errors.Collect(() => AddRemote(type, method, remote.Name ?? SnakeCase.OfMethod(method.Name)));
+                errors.Collect(() => AddRemote(type, method, remote.Name ?? SnakeCase.OfMethod(method.Name), remote.ReadOnly));
             }
         }
     }
+
+    public List<string> ReadOnlyMethods { get; } = [];
 
     public JsonArray Declarations(IEnumerable<DeclaredCommand> more)
     {
@@ -51,11 +53,16 @@ internal sealed class CommandTable
         ["secret_args"] = ProtocolJson.From(command.SecretArguments),
     };
 
-    private void AddRemote(Type type, MethodInfo method, string name)
+    private void AddRemote(Type type, MethodInfo method, string name, bool isReadOnly)
     {
         if (!_remote.TryAdd(name, new MethodCall(method, typeof(CommandContext))))
         {
             throw new ModuleCallException(-ErrorCode.Exists, $"{type.Name} has two remote methods '{name}'; rename one.");
+        }
+
+        if (isReadOnly)
+        {
+            ReadOnlyMethods.Add(name);
         }
     }
 

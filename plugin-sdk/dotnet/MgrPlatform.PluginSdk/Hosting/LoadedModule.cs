@@ -86,6 +86,11 @@ internal sealed class LoadedModule
             ["imports_state"] = Overrides("ImportStateAsync", typeof(JsonNode), typeof(CancellationToken)),
             ["migrates_store"] = OverridesMigrateStore(),
         };
+        if (_commands.ReadOnlyMethods.Count > 0)
+        {
+            declarations["read_only_methods"] = new JsonArray([.. _commands.ReadOnlyMethods.Select(static name => (JsonNode)name)]);
+        }
+
         AddMistakes(declarations);
         return declarations;
     }

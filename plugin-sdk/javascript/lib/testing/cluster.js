@@ -43,15 +43,16 @@ class Cluster {
   /**
    * @param {string | URL} plugin
    * @param {{ osds?: number, pgs?: number, snapshot?: string | URL, dbSize?: string, store?: string | URL, options?: object,
-   *   observe?: boolean }} [settings]
+   *   observe?: boolean, modules?: (string | URL)[] }} [settings]
    */
-  static async start(plugin, { osds, pgs, snapshot, dbSize, store, options = {}, observe = false, ...others } = {}) {
+  static async start(plugin, { osds, pgs, snapshot, dbSize, store, options = {}, observe = false, modules = [], ...others } = {}) {
     const [unknown] = Object.keys(others);
     if (unknown) {
-      throw new TypeError(`unknown option '${unknown}'; the options are osds, pgs, snapshot, dbSize, store, options and observe`);
+      throw new TypeError(`unknown option '${unknown}'; the options are osds, pgs, snapshot, dbSize, store, options, observe and modules`);
     }
     const flags = Object.entries({ '--osds': osds, '--pgs': pgs, '--from': snapshot && pathOf(snapshot), '--db-size': dbSize });
     flags.push(['--store', store && pathOf(store)]);
+    modules.forEach((module) => flags.push(['--with', module instanceof URL ? pathOf(module) : module]));
     for (const [name, value] of Object.entries(options)) {
       flags.push(['--option', `${name}=${value}`]);
     }

@@ -56,7 +56,7 @@ internal static class ChangeRules
             : !FindCephBuiltIn(target, request.Prefix)?.OnlyReads(request.Command);
     }
 
-    /// <summary>Methods declare nothing about their effects. A module that calls itself stays in its own mode.</summary>
+    /// <summary>For a method that is not declared as read-only. A module that calls itself stays in its own mode.</summary>
     public static bool IsChange(string caller, Plugin? callee, string method) =>
         callee?.Name != caller && !(callee is { IsCephPlugin: true } && CephMethodReads.Contains($"{callee.Name}.{method}"));
 

@@ -230,18 +230,21 @@ internal sealed class ChangeCalls(
             throw new ModuleCallException(-Errno.AccessDenied, $"only the host may run the migration step of module '{module}'");
         }
 
-        Task<RpcReply> RunAsync() => RemoteAsync(caller, callee, method, parameters, cancellationToken);
-        return ChangeRules.IsChange(agent.Name, callee.Plugin, method)
+        var mayChange = ChangeRules.IsChange(agent.Name, callee.Plugin, method);
+        var isDeclaredRead = mayChange && callee.Declarations.ReadOnlyMethods.Contains(method);
+        Task<RpcReply> RunAsync() => RemoteAsync(caller, callee, method, isDeclaredRead, parameters, cancellationToken);
+        return mayChange && !isDeclaredRead
             ? new CallPlan.RemoteChange(module, method, RunAsync)
             : new CallPlan.Read(RunAsync);
     }
 
     private async Task<RpcReply> RemoteAsync(
-        ModuleCalls caller, ModuleAgent callee, string method, JsonElement parameters, CancellationToken cancellationToken)
+        ModuleCalls caller, ModuleAgent callee, string method, bool mustBeReadOnly, JsonElement parameters,
+        CancellationToken cancellationToken)
     {
         var agent = caller.Agent;
         callee.ReceiveSecrets(agent, MessageTexts.Of(parameters));
-        var reply = await CallAsync(caller, callee, method, parameters, cancellationToken);
+        var reply = await CallAsync(caller, callee, method, mustBeReadOnly, parameters, cancellationToken);
         agent.ReceiveSecrets(callee, MessageTexts.Of(reply));
         if (reply.ValueKind != JsonValueKind.Object)
         {
@@ -312,7 +315,8 @@ internal sealed class ChangeCalls(
     }
 
     private async Task<JsonElement> CallAsync(
-        ModuleCalls caller, ModuleAgent callee, string method, JsonElement parameters, CancellationToken cancellationToken)
+        ModuleCalls caller, ModuleAgent callee, string method, bool mustBeReadOnly, JsonElement parameters,
+        CancellationToken cancellationToken)
     {
         var (agent, plugin) = (caller.Agent, caller.Plugin);
         triggers.BeginRemoteCall(agent.Name, callee.Name);
@@ -320,7 +324,7 @@ internal sealed class ChangeCalls(
         {
             return await waits.CallAsync(
                 waits.FindOuter(caller, parameters), callee, isQueued: false, schedule: null,
-                token => callee.RemoteAsync(method, WriteCall, token), cancellationToken);
+                token => callee.RemoteAsync(method, mustBeReadOnly, WriteCall, token), cancellationToken);
         }
         finally
         {

@@ -52,6 +52,7 @@ internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver
         {
             await progress.RemoteAsync(
                 method,
+                mustBeReadOnly: false,
                 writer =>
                 {
                     writer.WriteString("caller", "mgr");

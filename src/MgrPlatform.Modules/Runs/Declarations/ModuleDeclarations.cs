@@ -33,6 +33,9 @@ public sealed record ModuleDeclarations(
     /// <summary>It has a step that converts stored data of an earlier version.</summary>
     public bool MigratesStore { get; init; }
 
+    /// <summary>The methods for other modules that change nothing.</summary>
+    public ImmutableArray<string> ReadOnlyMethods { get; init; } = [];
+
     /// <summary>False for the substitute of a module that did not load.</summary>
     public bool AreFromRunner => !Json.IsEmpty;
 

@@ -10,14 +10,22 @@ namespace MgrPlatform.Modules.Control.Lifecycle.Calls;
 /// <summary>Calls a method of a module for another module.</summary>
 internal static class RemoteCall
 {
+    /// <param name="mustBeReadOnly">The call has skipped the guards of a change, and a reload may have replaced the method since.</param>
     public static async Task<JsonElement> RemoteAsync(
-        this ModuleAgent agent, string method, Action<Utf8JsonWriter> writeParameters, CancellationToken cancellationToken)
+        this ModuleAgent agent, string method, bool mustBeReadOnly, Action<Utf8JsonWriter> writeParameters,
+        CancellationToken cancellationToken)
     {
         var run = await agent.Gate.EnterForModuleAsync(cancellationToken)
             ?? throw new ModuleCallException(-Errno.TryAgain, agent.WhyUnavailable());
         var handler = new HandlerName("method", ModuleText.Printable(method));
         try
         {
+            if (mustBeReadOnly && !run.Declarations.ReadOnlyMethods.Contains(method))
+            {
+                throw new ModuleCallException(
+                    -Errno.TryAgain, $"the {handler} was not called, because a reload has changed whether it is read-only; try again");
+            }
+
             using var timeout = run.StartDeadline();
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
             return await run.Runner.Begin("remote", writeParameters).WaitAsync(deadline.Token);
