@@ -44,7 +44,7 @@ public sealed class ManagerBackendTests
         var texts = ImmutableDictionary<string, string>.Empty;
         var gateways = new Service(new Dictionary<string, ServiceDaemon> { ["a"] = new(1, Address(2), 1, default, texts, texts) }, "");
         _state.Apply(new MonitorEvent.ServiceMapChanged(new(1, default, new Dictionary<string, Service> { ["rgw"] = gateways })), []);
-        _state.Apply(new MonitorEvent.MgrMapChanged(new() { ActiveName = active, ClientAddresses = [new([Address(3)])] }), []);
+        _state.Apply(new MonitorEvent.MgrMapChanged(new() { Epoch = 1, ActiveName = active, ClientAddresses = [new([Address(3)])] }), []);
 
         Assert.Equal(nonces, ((uint[])[1, 2, 3, 4]).Where(nonce => _backend.IsDaemonAddress(new(IPAddress.Loopback, nonce))));
     }
