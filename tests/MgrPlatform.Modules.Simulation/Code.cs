@@ -69,7 +69,7 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
     /// <summary>The names of the jobs that it declares.</summary>
     public IReadOnlyList<string> Jobs { get; init; } = [];
 
-    /// <summary>What it declares for the job <c>new</c>. The job <c>old</c> declares none.</summary>
+    /// <summary>What it declares for the last of its <see cref="Jobs"/>.</summary>
     public int? Concurrency { get; init; }
 
     /// <summary>The name of the daily schedule of <see cref="Traits.RaisesAlarm"/>.</summary>
@@ -95,7 +95,7 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
 
     public bool Has(Traits any) => (Traits & any) != 0;
 
-    public int? ConcurrencyOf(string job) => job == "new" ? Concurrency : null;
+    public int? ConcurrencyOf(string job) => job == Jobs[^1] ? Concurrency : null;
 
     /// <summary>A working successor, with a random manifest.</summary>
     public Code Next(World world)
@@ -110,7 +110,7 @@ internal sealed record Code(string Name, Traits Traits, int Version = 1)
             Migration = migrates && world.OneIn(4) ? Migration.IsSlow : Migration.Works,
             WritesWhileLoading = Has(Traits.MayWriteWhileLoading) && world.OneIn(2),
             Jobs = Has(Traits.HasWork) ? world.AnyOf("old", "old new", "new").Split(' ') : [],
-            Concurrency = version % 4 == 0 ? null : 2 + (version % 2),
+            Concurrency = version % 5 == 0 ? null : 2 + (version % 2),
 
             // A purge deletes the options of the module with jobs.
             Option = Has(Traits.Package) && !Has(Traits.HasWork) && !world.OneIn(4) ? $"{version}" : null,

@@ -26,6 +26,7 @@ internal static class HostScripts
         ("an observed job is resumed and cancelled in act mode", s => ObservedJobAsync(s, isInStep: false)),
         ("an observed job is in a step when its module is switched to act mode", s => ObservedJobAsync(s, isInStep: true)),
         ("a switch to act mode waits for all parallel steps of observed jobs", ParallelObservedStepsAsync),
+        ("a job with a free slot is cancelled and started again during a long step", RestartDuringStepAsync),
     ];
 
     private static async Task PreviousPackageAsync(Script s)
@@ -255,10 +256,7 @@ internal static class HostScripts
 
     private static async Task ParallelObservedStepsAsync(Script s)
     {
-        var code = s.Version(change: static code => code with
-        {
-            Name = JobOperator.Module, Traits = Traits.Package | Traits.HasWork, Jobs = ["new"], Concurrency = 2, Option = null,
-        });
+        var code = Worker(s, "new", concurrency: 2);
         await s.SucceedAsync(new Order.Upgrade(code) { IsFirst = true });
         await s.ReplyAsync(SetMode("observe"), errno: 0);
         List<Breakpoints.Breakpoint> steps = [];
@@ -279,8 +277,34 @@ internal static class HostScripts
             s.Call(new JsonObject { ["prefix"] = "module mode", ["module"] = code.Name, ["mode"] = mode });
     }
 
-    private static Code Worker(Script s, string job) => s.Version(
-        change: code => code with { Name = JobOperator.Module, Traits = Traits.Package | Traits.HasWork, Jobs = [job], Option = null });
+    private static async Task RestartDuringStepAsync(Script s)
+    {
+        await s.SucceedAsync(new Order.Upgrade(Worker(s, "new", concurrency: 2)) { IsFirst = true });
+        var change = s.Hold("osd set");
+        await StartAsync();
+        await s.ReachAsync(change);
+        var cancel = new JsonObject { ["prefix"] = "module job cancel", ["module"] = JobOperator.Module, ["job"] = "new/0" };
+        await s.ReplyAsync(s.Call(cancel), errno: 0);
+        await s.WaitAsync(2);
+        var force = cancel.DeepClone().AsObject();
+        force["force"] = true;
+        await s.ReplyAsync(s.Call(force), errno: 0);
+        await StartAsync();
+        await s.ReleaseLaterAsync(change);
+        await s.UntilAsync(() => s.World.History.Jobs.Unfinished.Count == 0, "the end of the job");
+
+        Task StartAsync() =>
+            s.ReplyAsync(s.Call(new JsonObject { ["prefix"] = $"{JobOperator.Module} start", ["job"] = "new", ["key"] = "0" }), errno: 0);
+    }
+
+    private static Code Worker(Script s, string job, int? concurrency = null) => s.Version(change: code => code with
+    {
+        Name = JobOperator.Module,
+        Traits = Traits.Package | Traits.HasWork,
+        Jobs = [job],
+        Concurrency = concurrency,
+        Option = null,
+    });
 
     /// <summary>Installs a module with a paused job.</summary>
     public static async Task<Code> StartJobAsync(Script s)
