@@ -3,7 +3,7 @@ import { choicesOf, go, logIn, open, press, rowsOf, section, see, submit, testPa
 
 const MARKUP = '<img src=x onerror=alert(1)>';
 
-testPage('planner', { plugins: 'console/test/planner' }, async (page, dev, context) => {
+testPage('planner', { plugins: 'plugins/rest/frontend/test/planner' }, async (page, dev, context) => {
   const usage = section(page, 'OSD usage');
   const summary = section(page, 'planner summary');
   const job = (host) => section(page, 'Jobs').getByRole('listitem').filter({ hasText: host });
