@@ -195,6 +195,11 @@ public sealed class ManagerBackend(
 
     public void SetClients(ImmutableArray<ModuleClient> clients) => ClientsChanged?.Invoke(clients);
 
+    public bool IsInManagerMap(ClientAddress address) =>
+        state.MgrMap is { } map
+        && map.ActiveName == Identity.ManagerId
+        && map.ClientAddresses.SelectMany(static client => client.Addresses).Any(listed => AsClient(listed) == address);
+
     public void ReportModules(ImmutableArray<ModuleReport> modules) => ModulesReported?.Invoke(modules);
 
     private static ClientAddress? AsClient(EntityAddress? address) =>

@@ -9,6 +9,7 @@ using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Features.Actions;
 using MgrPlatform.Modules.Tests.Services;
+using MgrPlatform.TestKit;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Tests.Actions;
@@ -118,6 +119,31 @@ public sealed class WriterKeyTests : IAsyncDisposable
 
         Assert.Contains(reason, error.Message, StringComparison.Ordinal);
         Assert.Equal(other, Assert.Single(_host.Backend.Clients));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Its_client_is_usable_only_once_a_failover_would_blocklist_it(bool monitorsRespond)
+    {
+        await LoginAsync();
+        _host.Backend.ListsClients = false;
+        var registration = RegisterAsync("127.0.0.1:0/9");
+        await Eventually.SeeAsync(() => _host.Backend.Clients.Length, static count => count == 1, "the client is announced", Token);
+        Assert.False(registration.IsCompleted);
+
+        _host.Backend.ListsClients = monitorsRespond;
+        await Eventually.SeeAsync(AdvanceAndCheck, static isOver => isOver, "the registration has ended", Token);
+
+        var error = await Record.ExceptionAsync(() => registration);
+        Assert.Matches(monitorsRespond ? "^$" : "have not registered the client", error?.Message ?? "");
+        Assert.Equal(monitorsRespond ? 1 : 0, _host.Backend.Clients.Length);
+
+        bool AdvanceAndCheck()
+        {
+            _host.Time.Advance(TimeSpan.FromSeconds(5));
+            return registration.IsCompleted;
+        }
     }
 
     [Fact]

@@ -37,6 +37,9 @@ public sealed class MemoryBackend : IModuleBackend
 
     public ClientAddress? OwnAddress { get; set; }
 
+    /// <summary>Whether the monitors have received the clients.</summary>
+    public bool ListsClients { get; set; } = true;
+
     public ImmutableArray<ModuleReport> Reported { get; private set; } = [];
 
     /// <summary>What the host gets for its next report; null for none.</summary>
@@ -250,6 +253,8 @@ public sealed class MemoryBackend : IModuleBackend
 
         Touch();
     }
+
+    public bool IsInManagerMap(ClientAddress address) => ListsClients;
 
     public void SetClients(ImmutableArray<ModuleClient> clients)
     {

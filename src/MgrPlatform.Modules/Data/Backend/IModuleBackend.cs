@@ -109,6 +109,9 @@ public interface IModuleBackend : IClusterStore
     /// <summary>Sets the complete list of the modules' own cluster clients. They are blocklisted on failover.</summary>
     void SetClients(ImmutableArray<ModuleClient> clients);
 
+    /// <summary>Whether the manager map lists a client of this manager, so that a failover would blocklist it.</summary>
+    bool IsInManagerMap(ClientAddress address) => true;
+
     /// <summary>Reports the available modules to the cluster, always as a complete list.</summary>
     void ReportModules(ImmutableArray<ModuleReport> modules);
 }

@@ -19,6 +19,9 @@ namespace MgrPlatform.Modules.Features.Calls;
 internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, ModuleModes modes, ModuleKeys keys, RunFolder runFolder)
     : IHostFeature
 {
+    private static readonly TimeSpan ListingTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ListingPoll = TimeSpan.FromMilliseconds(50);
+
     public void Register(FeatureRegistry registry)
     {
         // A standby's clients change nothing, but the monitors must know them as soon as the manager is active.
@@ -81,7 +84,7 @@ internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, Mod
         ? login with { Configuration = RadosFiles.Write(runFolder.FullName, $"{login.Cluster}.conf", login.ConfigurationContent.Span) }
         : login;
 
-    private CallPlan PlanRegistration(ModuleCalls caller, JsonElement parameters, CancellationToken _)
+    private CallPlan PlanRegistration(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         caller.UsesStorage = true;
         var key = modes.Logins.Find(caller.Agent.Name, caller.Run);
@@ -101,8 +104,33 @@ internal sealed class RadosCalls(HostEnvironment env, ModuleClients clients, Mod
             }
 
             await clients.AddAsync(caller.Agent.Name, caller.Run, client, Flag(parameters, "replace"));
+
+            // A sidecar has stored the client by now. A standby's clients are listed only when it becomes active.
+            if (key == RadosKey.Writer && !env.Options.IsSidecar && !caller.Agent.IsStandby)
+            {
+                await UntilListedAsync(caller, client, cancellationToken);
+            }
+
             return default;
         });
+    }
+
+    /// <summary>A failover blocklists only the clients in the manager map. Any other could still write next to its successor.</summary>
+    private async Task UntilListedAsync(ModuleCalls caller, ModuleClient client, CancellationToken cancellationToken)
+    {
+        var deadline = env.Clock() + ListingTimeout;
+        while (!client.SplitAddresses().Select(ClientAddress.Parse).OfType<ClientAddress>().All(env.Backend.IsInManagerMap))
+        {
+            if (env.Clock() >= deadline)
+            {
+                await clients.RemoveAsync(caller.Agent.Name, caller.Run, client);
+                throw new ModuleCallException(
+                    -Errno.TryAgain,
+                    $"the monitors have not registered the client '{client.Addresses}' within {ListingTimeout.TotalSeconds} s; try again");
+            }
+
+            await Task.Delay(ListingPoll, env.Time, cancellationToken);
+        }
     }
 
     private async Task<Action<Utf8JsonWriter>?> UnregisterClientAsync(ModuleCalls caller, JsonElement parameters, CancellationToken _)
