@@ -113,6 +113,8 @@ PACKAGING = C_COMPILER + [Need(('micromamba',))] + debian({
 FULL = CI + HAPROXY + debian({
     'iproute2': 'ip',
     'python3-debugpy': f'{PYTHON}/debugpy',
+    'python3-numpy': f'{PYTHON}/numpy',
+    'python3-pydantic': f'{PYTHON}/pydantic',
     'python3-pip': f'{PYTHON}/pip',
     'python3-pytest': 'pytest',
     'python3-venv': '/usr/lib/python3.*/ensurepip/__init__.py',

@@ -111,7 +111,7 @@ class Guide(unittest.TestCase):
 
     def test_shutdown_sends_its_command_only_when_disabled(self) -> None:
         for reason, expected in (("reload", []), ("disable", ["osd unset"])):
-            module = self.load(in_class(example("lifecycle.md")))
+            module = self.load(in_class(example("lifecycle.md", "def shutdown")))
             handover.shut_down(module.module, reason)
             self.assertEqual(expected, [sent["cmd"]["prefix"] for sent in self.cluster.sent])
 
