@@ -67,6 +67,10 @@ public sealed class SimulationTests
     public async Task A_command_that_outlasts_the_export_of_state_loses_no_write() =>
         Assert.EndsWith("of which 0 failed\n", await SimulateAsync("159196", "1"), StringComparison.Ordinal);
 
+    [Fact]
+    public async Task A_module_that_is_enabled_during_its_purge_continues_no_job() =>
+        Assert.EndsWith("of which 0 failed\n", await SimulateAsync("700156", "1"), StringComparison.Ordinal);
+
     [Theory]
     [Trait("tier", "gate")]
     [InlineData("1", "1", "--trace")]

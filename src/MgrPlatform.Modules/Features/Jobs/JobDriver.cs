@@ -85,8 +85,16 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
 
     public Task<bool> IsSettledAsync(string module) => _loop.AskAsync(module, () =>
     {
-        _ = Tick(module); // Drops the machine of a disabled module, with its copy of the jobs.
-        return _entries.GetValueOrDefault(module)?.Machine.IsSettled ?? true;
+        _ = Tick(module);
+        if (_entries.GetValueOrDefault(module)?.Machine is { IsSettled: false })
+        {
+            return false;
+        }
+
+        // A purge asks this. The machine's copy of the jobs must not outlast it, even if the module has been enabled meanwhile.
+        _entries.Remove(module);
+        Publish(module, storeError: null);
+        return true;
     });
 
     public Task<List<JobStatus>> ListAsync(IEnumerable<ModuleAgent> agents, CancellationToken cancellationToken) =>
