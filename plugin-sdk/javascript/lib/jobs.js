@@ -47,7 +47,7 @@ class JobStep {
 
   /** @param {string} reason @param {StepOptions} options */
   static failed(reason, options = {}) {
-    return new JobStep('failed', { ...options, message: reason });
+    return new JobStep('failed', { ...options, message: reason === undefined ? undefined : String(reason) });
   }
 }
 

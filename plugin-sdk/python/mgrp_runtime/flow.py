@@ -27,6 +27,7 @@ class Run:
         self.is_running = True
         self.has_failed = False
         self.is_used_late = False
+        self.unawaited: str | None = None
         self.work: list[Callable[[], bool]] = []
         """For each thread and each task of a pool that the function has started, whether it is pending."""
 

@@ -73,7 +73,7 @@ class JobStep(NamedTuple):
     @staticmethod
     def failed(reason: str, *, state: Any = None) -> JobStep:
         """The job cannot succeed. It is not retried, and its clean-up runs only if an operator cancels it."""
-        return JobStep("failed", reason, state, None, None)
+        return JobStep("failed", str(reason), state, None, None)
 
 
 def job(name: str | None = None, *, cleanup: str | None = None, concurrency: int | None = None) -> Callable[[_F], _F]:

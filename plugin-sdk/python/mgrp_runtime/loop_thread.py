@@ -11,6 +11,7 @@ import types
 from contextvars import Context
 from typing import Any, Awaitable, Callable, Coroutine, NamedTuple
 
+from .async_mistakes import LoopMistakes
 from .cancellation import Cancellation
 
 _CLOSE_SECONDS = 1.0
@@ -35,6 +36,7 @@ class LoopThread:
         self._tasks: set[asyncio.Task[None]] = set()  # The loop has only weak references.
         self._waiters: dict[threading.Event, Cancellation] = {}
         self.thread = threading.Thread(target=self._run, name="mgr.loop", daemon=True)
+        self.mistakes = LoopMistakes(self.loop, self.thread)
         try:
             self.thread.start()
         except BaseException:
@@ -80,6 +82,12 @@ class LoopThread:
         """A thread that sets an `asyncio.Event` does not wake the loop."""
         with contextlib.suppress(RuntimeError):
             self.loop.call_soon_threadsafe(lambda: None)
+
+    def responds(self, timeout: float) -> bool:
+        has_run = threading.Event()
+        with contextlib.suppress(RuntimeError):
+            self.loop.call_soon_threadsafe(has_run.set)
+        return has_run.wait(timeout)
 
     def cancel_tasks(self, timeout: float) -> bool:
         """Cancels all tasks, as `asyncio.run` does at its end. Returns whether they have ended in time."""

@@ -185,6 +185,8 @@ class Runner:
 
     def _on_ping(self, number: int, params: "Any") -> None:
         self.connection.answer(number, b"{}")
+        if self._scope.loop is not None:
+            self._scope.loop.mistakes.probe()
         idle_memory.trim_after_work()
 
     def _on_cancel(self, params: "Any") -> None:
@@ -427,13 +429,11 @@ class Runner:
         self._schedules.cancel_all()
         # A generator that returns because of the module's `shutdown` would otherwise end its stream as if that were complete.
         self.connection.close_streams("the module is shutting down")
-        try:
-            handover.shut_down(self._module, params.get("reason") or "exit")
-        except BaseException:
-            log.exception("shutdown failed")
-        self._serving.stop(self._module, end)
-        # Only now has serve stopped changing the state, and no exit handler has closed anything yet.
-        state = handover.export_state(self._module, self._reply_bytes) if params.get("export_state") else b"{}"
+        has_stopped = self._serving.shut_down(self._module, params.get("reason") or "exit", end)
+        state: "bytes | ProtocolFailure" = b"{}"
+        if params.get("export_state"):  # Only now has serve stopped changing the state, and no exit handler has closed anything yet.
+            state = (handover.export_state(self._module, self._reply_bytes) if has_stopped
+                     else ProtocolFailure("the module's event loop is blocked", errno=-errno.EBUSY))
         exit_handlers.run(end)
         try:
             self._log.flush()

@@ -6,7 +6,7 @@ import logging
 import threading
 import time
 
-from . import event_loop, flow, scope
+from . import event_loop, flow, handover, scope
 from .cancellation import Cancellation
 
 TYPE_CHECKING = False
@@ -34,7 +34,29 @@ class Serving:
             self._thread = threading.Thread(target=serve, name="mgr." + name, daemon=True)
             self._thread.start()
 
-    def stop(self, module: Any, end: float) -> None:
+    def shut_down(self, module: Any, reason: str, end: float) -> bool:
+        """Calls `shutdown`, and then stops the rest. Returns False, with time left for the exit handlers, if the loop is blocked."""
+        def call() -> None:
+            try:
+                handover.shut_down(module, reason)
+            except BaseException:
+                logging.getLogger("mgrp").exception("shutdown failed")
+
+        loop = scope.current().loop
+        if loop is None or not event_loop.is_async(getattr(module, "shutdown", None)):
+            call()
+        else:
+            thread = threading.Thread(target=call, name="mgr.shutdown", daemon=True)
+            thread.start()
+            thread.join((end - time.monotonic()) / 2)
+            if thread.is_alive() and not loop.responds((end - time.monotonic()) / 2):
+                loop.mistakes.report_block()
+                return False
+            thread.join()
+        self._stop(module, end)
+        return True
+
+    def _stop(self, module: Any, end: float) -> None:
         """Returns well before `end`, even if `serve` or a task goes on."""
         def grace() -> float:
             return max(0.0, min(_GRACE_SECONDS, (end - time.monotonic()) / 2))

@@ -12,7 +12,7 @@ import weakref
 from collections import abc
 from typing import Any, Callable, TypeVar
 
-from . import event_loop, flow
+from . import async_mistakes, event_loop, flow
 from .errors import HostError
 from .host import current
 from .settings import LocalCopy
@@ -82,6 +82,7 @@ def transaction(function: Callable[[Transaction], T]) -> T:
     if outer is not None and outer.thread == threading.get_ident():
         raise RuntimeError("transactions cannot be nested; pass the store of the outer transaction to the code that needs it")
     flow.follow_threads()
+    async_mistakes.watch_coroutines()
     host = current()
     earlier = host.latest_transaction
     run = host.latest_transaction = flow.Run(host.begin_transaction())
@@ -123,6 +124,9 @@ def _ensure_complete(run: flow.Run, store: weakref.ref[Any]) -> None:
     def may_write() -> bool:
         return store() is not None and any(is_pending() for is_pending in run.work)
 
+    if run.unawaited is not None:
+        raise RuntimeError("nothing was stored, because the transaction's function has called the async function %s, which has not run; "
+                           "make that a plain function" % run.unawaited)
     if may_write():
         gc.collect()
     if may_write() or run.is_used_late:

@@ -285,6 +285,27 @@ class Handlers(AsyncCase):
         self.evaluate("mgrp.transaction(lambda store: (store.set_store('b', '1'), asyncio.create_task(self.see(1))) and None)")
         self.assertEqual(self.cluster.store, {"b": "1"})
 
+    def test_a_transaction_with_a_missing_await_stores_nothing(self):
+        for _ in range(2):  # Python warns only once of each line.
+            self.assertIn("async function Module.see", self.evaluate(
+                "mgrp.transaction(lambda store: (store.set_store('a', '1'), self.see(store)) and None)"))
+        self.assertEqual(self.cluster.store, {})
+
+    def test_a_missing_await_and_the_failure_of_a_task_that_is_kept_are_logged(self):
+        self.evaluate("self.see(1) and None")
+        self.runner.log_line("Module.see was called without 'await'")
+        self.evaluate("setattr(self, 'task', asyncio.create_task(asyncio.to_thread(int, 'x')))")
+        self.runner.log_line("a task has failed, and nothing has awaited it yet")
+
+    def test_a_blocked_loop_is_logged_and_does_not_prevent_the_exit_handlers(self):
+        self.evaluate("__import__('atexit').register(self.log.warning, 'the exit handler has run') and None")
+        self.evaluate("asyncio.get_running_loop().call_later(0.1, lambda: (self.log.warning('blocking'), "
+                      "__import__('threading').Event().wait())) and None")
+        self.runner.log_line("blocking")
+        self.runner.call("shutdown", {"deadline_ms": 4000})
+        self.runner.log_line("event loop is blocked")
+        self.runner.log_line("the exit handler has run")
+
     def test_the_loop_survives_an_exit_and_a_stop(self):
         self.assertEqual(self.evaluate("sys.exit(3)"), "SystemExit: 3")
         self.evaluate("asyncio.get_running_loop().call_soon(sys.exit)")

@@ -151,10 +151,11 @@ internal static class CheckCommand
     {
         ConcurrentQueue<string> remarks = new();
         var remark = ModuleLog.PrefixOf(plugin.Name, ModuleLog.HostSource);
-        ConcurrentQueue<(LogLevel Level, string Text)> unknownMembers = new();
+        ConcurrentQueue<(LogLevel Level, string Text)> messages = new();
         var protocol = ModuleLog.PrefixOf(plugin.Name, ModuleLog.ProtocolSource);
         string? stackTrace = null;
         var serve = ModuleLog.PrefixOf(plugin.Name, ModuleLog.ServeSource);
+        var asyncio = ModuleLog.PrefixOf(plugin.Name, "asyncio");
         cluster.Managers.Echo = (level, _, line) =>
         {
             if (level >= LogLevel.Warning && line.StartsWith(remark, StringComparison.Ordinal))
@@ -163,7 +164,11 @@ internal static class CheckCommand
             }
             else if (line.StartsWith(protocol, StringComparison.Ordinal))
             {
-                unknownMembers.Enqueue((level, line[protocol.Length..]));
+                messages.Enqueue((level, line[protocol.Length..]));
+            }
+            else if (level >= LogLevel.Warning && line.StartsWith(asyncio, StringComparison.Ordinal))
+            {
+                messages.Enqueue((LogLevel.Information, line[asyncio.Length..])); // Only a note, because a task may be awaited later.
             }
             else if (level >= LogLevel.Error && line.StartsWith(serve, StringComparison.Ordinal))
             {
@@ -228,7 +233,7 @@ internal static class CheckCommand
             problems.AddRange(trial.Problems);
         }
 
-        foreach (var (level, text) in unknownMembers)
+        foreach (var (level, text) in messages.Distinct())
         {
             if (level >= LogLevel.Warning)
             {

@@ -129,7 +129,11 @@ internal sealed class HandlerCheck(
         }
         else
         {
-            Problems.Add($"{handler.Name}: {(warnings.IsEmpty ? result.Status : string.Join('\n', warnings))}");
+            var text = warnings.IsEmpty ? result.Status : string.Join('\n', warnings);
+            var advice = text.Contains("there is no module '", StringComparison.Ordinal)
+                ? "\nAdd that module to requires.modules in the manifest, and pass '--with PATH' to check both together."
+                : "";
+            Problems.Add($"{handler.Name}: {text}{advice}");
         }
     }
 

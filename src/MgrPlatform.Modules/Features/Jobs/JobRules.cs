@@ -134,6 +134,7 @@ internal static class JobRules
     private static JobRecord FindUnfinished(IReadOnlyList<JobRecord> jobs, string id)
     {
         var job = jobs.FirstOrDefault(job => job.Id == id) ?? throw NotFound(id);
-        return job.IsFinished ? throw new CommandException(Errno.Invalid, $"the job '{id}' is already {job.Phase}") : job;
+        var state = job.Phase == JobRecord.Failed ? "has failed; to retry it, start it again" : $"is already {job.Phase}";
+        return job.IsFinished ? throw new CommandException(Errno.Invalid, $"the job '{id}' {state}") : job;
     }
 }
