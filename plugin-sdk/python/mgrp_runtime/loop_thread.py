@@ -13,6 +13,7 @@ from typing import Any, Awaitable, Callable, Coroutine, NamedTuple
 
 from .async_mistakes import LoopMistakes
 from .cancellation import Cancellation
+from .event_loop import discard
 
 _CLOSE_SECONDS = 1.0
 
@@ -152,8 +153,7 @@ async def cancellable(awaitable: Awaitable[Any], cancellation: Cancellation) -> 
     cancellation.on_cancel = on_cancel
     try:
         if cancellation.is_cancelled:
-            if isinstance(awaitable, types.CoroutineType):
-                awaitable.close()
+            discard(awaitable)
             raise asyncio.CancelledError
         value = await awaitable
         while isinstance(value, types.CoroutineType):  # An async decorator has not awaited its function.
