@@ -13,7 +13,6 @@ from typing import Any, Awaitable, Callable, Coroutine, NamedTuple
 
 from .async_mistakes import LoopMistakes
 from .cancellation import Cancellation
-from .event_loop import discard
 
 _CLOSE_SECONDS = 1.0
 
@@ -153,7 +152,8 @@ async def cancellable(awaitable: Awaitable[Any], cancellation: Cancellation) -> 
     cancellation.on_cancel = on_cancel
     try:
         if cancellation.is_cancelled:
-            discard(awaitable)
+            if isinstance(awaitable, types.CoroutineType):
+                awaitable.close()
             raise asyncio.CancelledError
         value = await awaitable
         while isinstance(value, types.CoroutineType):  # An async decorator has not awaited its function.
