@@ -85,11 +85,11 @@ tree() {
   rm -r "$2"/sdk/{jint,shared}/*
   net publish src/MgrPlatform.SharedRunner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/shared"
   linker "$1" "$work/$tools-gcc"
-  for program in Cli Host Script; do
+  for program in Cli Daemons Script; do
     net publish "src/MgrPlatform.$program.Native" -r "${rid[$1]}" -p:CppCompilerAndLinker="$work/$tools-gcc" \
       -p:ObjCopyName="$tools-objcopy" -o "$work/$program-$1"
   done
-  cp "$work/Cli-$1/mgrp" "$work/Host-$1/mgrp-native" "$2"
+  cp "$work/Cli-$1/mgrp" "$work/Daemons-$1/mgrp-native" "$2"
   for name in mgrp-mon mgrp-check; do ln -s mgrp-native "$2/$name"; done
   cp "$work/Script-$1/mgrp-js" "$2/sdk/jint"
   [ "$1" != amd64 ] || quietly packaging/check_tail_calls.py "$2"/{mgrp,mgrp-native,sdk/jint/mgrp-js}

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace MgrPlatform.Linux;
 
-/// <summary>Calls <c>crush_hash.c</c> of Host.Native, which is linked only into the x86-64 NativeAOT build of <c>mgrp-native</c>.</summary>
+/// <summary>Calls <c>crush_hash.c</c> of Daemons.Native, which is linked only into <c>mgrp-native</c> for x86-64.</summary>
 public static partial class Avx2CrushHash
 {
     private const string Library = "crush_hash";

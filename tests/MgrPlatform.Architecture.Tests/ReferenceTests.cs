@@ -41,7 +41,7 @@ public sealed class ReferenceTests
             "Snapshots", "Wire",
         ],
         ["Cli.Native"] = ["CephTool"],
-        ["Host.Native"] = ["CephTool", "Cli", "Linux", "Wire"],
+        ["Daemons.Native"] = ["CephTool", "Cli", "Linux", "Wire"],
         ["Cli"] =
         [
             "CephTool", "Client", "Commands", "Configuration", "Contract", "DevCluster", "DevHost", "Linux", "Logging", "Manager",

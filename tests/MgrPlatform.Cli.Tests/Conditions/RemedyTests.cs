@@ -10,7 +10,7 @@ namespace MgrPlatform.Cli.Tests.Conditions;
 
 /// <summary>
 /// Provokes a message, runs the command that it suggests, and checks that the problem is gone. <see cref="ModuleConditionTests"/> does
-/// that for a module that does not run. <c>tests/remedies.md</c> lists all remedies and their tests.
+/// that for a module that does not run. <c>Modules.Tests/Remedies/README.md</c> lists all remedies and their tests.
 /// </summary>
 [Trait("tier", "gate")]
 [Collection(TestCollections.DevClusters)]

@@ -4,7 +4,7 @@ using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Remedies;
 
-/// <summary>Runs the command that a message suggests. <c>tests/remedies.md</c> lists all remedies and their tests.</summary>
+/// <summary>Runs the command that a message suggests. <c>README.md</c> in this folder lists all remedies and their tests.</summary>
 internal static partial class Suggestions
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

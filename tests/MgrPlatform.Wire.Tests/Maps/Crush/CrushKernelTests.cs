@@ -67,7 +67,7 @@ public sealed class CrushKernelTests : IDisposable
 
     private CrushHashKernel CompileKernel()
     {
-        var source = RepositoryFolder.File("src/MgrPlatform.Host.Native/crush_hash.c");
+        var source = RepositoryFolder.File("src/MgrPlatform.Daemons.Native/crush_hash.c");
         var library = Path.Combine(_directory.FullName, "crush_hash.so");
         using var compiler = Process.Start(Compiler, ["-O2", "-Wall", "-Werror", "-fPIC", "-shared", source, "-o", library]);
         Assert.True(compiler.WaitForExit(TimeSpan.FromMinutes(1)));
