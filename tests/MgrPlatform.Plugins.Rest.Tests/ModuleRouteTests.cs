@@ -41,7 +41,7 @@ public sealed class ModuleRouteTests
 
         var call = Assert.Single(_calls);
         Assert.Equal(("flaps", "PUT", "/osds/a%2Fb%252F%C3%A9", "ada"), (call.Module, call.Method, call.Path, call.Caller));
-        Assert.Equal(["1", "x&y"], call.Query["tag"]);
+        Assert.Equal(("tag=1&tag=x%26y", rest.Client.BaseAddress!.GetLeftPart(UriPartial.Authority)), (call.QueryText, call.Origin));
         Assert.Equal([0, 255], call.Body.ToArray());
         Assert.Equal(["content-type", "if-match", "x-module-tag"], call.Headers.Keys.Order(StringComparer.Ordinal));
         Assert.Equal((HttpStatusCode.Created, "made"), (response.StatusCode, await response.Content.ReadAsStringAsync(Token)));
@@ -131,6 +131,18 @@ public sealed class ModuleRouteTests
 
         Assert.Equal((expected, value), (response.StatusCode, Header(response, header)));
         Assert.Equal(errno != 5, (await response.Content.ReadAsStringAsync(Token)).Contains("the reason", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_method_that_no_route_can_have_gets_the_methods_of_its_path()
+    {
+        await using var rest = await StartAsync(static _ => Result(200));
+        using var request = new HttpRequestMessage(HttpMethod.Options, $"{Root}/osds/1");
+
+        using var response = await rest.Client.SendAsync(request, Token);
+
+        Assert.Equal((HttpStatusCode.MethodNotAllowed, "GET, PUT"), (response.StatusCode, Header(response, "allow")));
+        Assert.Empty(_calls);
     }
 
     [Fact]

@@ -11,6 +11,12 @@ public sealed record RouteCall(string Module, string Method, string Path)
     /// <summary>The decoded values of each query parameter.</summary>
     public IReadOnlyDictionary<string, string[]> Query { get; init; } = ReadOnlyDictionary<string, string[]>.Empty;
 
+    /// <summary>The query as the client has sent it, without the question mark. If it is set, <see cref="Query"/> is ignored.</summary>
+    public string? QueryText { get; init; }
+
+    /// <summary>The scheme and host that the client has used, such as <c>https://mgr1:8002</c>, for an application's links.</summary>
+    public string? Origin { get; init; }
+
     /// <summary>The request's headers. Their names are sent in lowercase.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 

@@ -27,6 +27,9 @@ internal static partial class RouteHeaderRules
 
     public static bool ReachesModule(string name) => IsAllowed(Request, name.ToLowerInvariant());
 
+    public static bool ReachesClient(string name) =>
+        name.ToLowerInvariant() is var lower && (lower == "link" || IsAllowed(Response, lower));
+
     /// <summary>Whether a body with this <c>Content-Encoding</c> differs from its plain form.</summary>
     public static bool IsEncoded(string? encoding) =>
         encoding?.Trim() is { Length: > 0 } name && !name.Equals("identity", StringComparison.OrdinalIgnoreCase);

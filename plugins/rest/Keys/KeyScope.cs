@@ -106,7 +106,8 @@ internal sealed partial record KeyScope(string Module, string PathPrefix, bool I
     public bool Allows(ModuleFeatures.Route route) =>
         route.Module == Module
         && (route.Permission == "r" || (!IsReadOnly && (route.Permission == "rw" || IsAdmin)))
-        && BeginsWithPrefix(route.Path, static (declared, wanted) => declared.StartsWith('{') || declared == wanted);
+        && (BeginsWithPrefix(route.Path, static (declared, wanted) => declared.StartsWith('{') || declared == wanted)
+            || (route.Mount is { } mount && IsAtOrBelow(PathPrefix, mount.TrimEnd('/'))));
 
     private static bool IsAtOrBelow(ReadOnlySpan<char> path, string parent) =>
         path.StartsWith(parent, StringComparison.Ordinal) && path[parent.Length..] is [] or ['/', ..];

@@ -17,6 +17,9 @@ internal sealed class ModuleFeatures(JsonElement document)
     {
         public static Route Of(string module, JsonElement json) =>
             new(module, json.Text("method"), json.Text("path"), json.Text("desc"), json.Text("perm"), json);
+
+        /// <summary>The path of the application that handles everything below it; null for a route of its own.</summary>
+        public string? Mount => Json.Text("mount") is { Length: > 0 } path ? path : null;
     }
 
     /// <summary>A module's own advice for a health check.</summary>

@@ -68,7 +68,10 @@ internal sealed class RouteDownload(HttpContext context, RouteCallResponse respo
         var (client, left) = (context.Response.Body, response.Length);
         var keepsAlive = IsEventStream && left is null && !RouteHeaderRules.IsEncoded(context.Response.Headers.ContentEncoding);
         var isAtLineStart = true;
-        await (left is 0 ? Task.CompletedTask : client.FlushAsync(cancellationToken));
+        if (left is not 0)
+        {
+            await client.FlushAsync(cancellationToken);
+        }
 
         // After a failure, a read may still be pending, so the buffer then does not return to the pool.
         var buffer = ArrayPool<byte>.Shared.Rent(IsEventStream ? EventChunkBytes : ChunkBytes);

@@ -1,4 +1,3 @@
-using System.Collections.ObjectModel;
 using System.Text.RegularExpressions;
 using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.Plugins.Rest.Routes;
@@ -31,7 +30,10 @@ internal sealed partial class RouteProxy(ModuleHost host, CancellationToken drai
     private int _runningInTotal;
 
     public IEnumerable<RestRoute> Routes =>
-        Methods.Select(method => new RestRoute(method, Pattern, "Call a route that a module declares", ForwardAsync));
+    [
+        .. Methods.Select(method => new RestRoute(method, Pattern, "Call a route that a module declares", ForwardAsync)),
+        new(RestRoute.OtherMethods, Pattern, "Report the methods of a module's route", RefuseMethodAsync),
+    ];
 
     public static string RootOf(string module) => $"{RouteScope.Root}/module/{Uri.EscapeDataString(module)}/routes";
 
@@ -154,9 +156,8 @@ internal sealed partial class RouteProxy(ModuleHost host, CancellationToken drai
         var request = context.Request;
         return new RouteCall(module, HttpMethods.IsHead(request.Method) ? "GET" : request.Method.ToUpperInvariant(), PathOf(context))
         {
-            Query = request.QueryString.HasValue
-                ? request.Query.ToDictionary(static pair => pair.Key, static pair => pair.Value.OfType<string>().ToArray())
-                : ReadOnlyDictionary<string, string[]>.Empty,
+            QueryText = request.QueryString.Value is ['?', .. var query] ? query : null,
+            Origin = request.Headers.Host is [{ Length: > 0 } name] ? $"{request.Scheme}://{name}" : null,
             Headers = RouteHeaders.OfRequest(request),
             Caller = Caller.Of(context).Identity,
             KeyKind = Caller.Of(context).Kind,
@@ -170,7 +171,11 @@ internal sealed partial class RouteProxy(ModuleHost host, CancellationToken drai
         var (caller, call) = (Caller.Of(context), Describe(context, module));
         var whole = await RouteUpload.ReadIfShortAsync(context);
         using var turn = caller.Throttle?.CreateTurn();
-        await (turn?.TakeAsync(context.RequestAborted) ?? Task.CompletedTask);
+        if (turn is not null)
+        {
+            await turn.TakeAsync(context.RequestAborted);
+        }
+
         var upload = whole is null ? new RouteUpload(context, access, turn) : null;
         try
         {
@@ -201,12 +206,32 @@ internal sealed partial class RouteProxy(ModuleHost host, CancellationToken drai
         }
         else if (Math.Abs(errno) == ErrorCode.NotSupported)
         {
-            var segments = PathOf(context).TrimEnd('/').Split('/');
-            bool Matches(string[] pattern) => pattern.Length == segments.Length
-                && pattern.Zip(segments).All(static pair => pair.First is ['{', ..] || pair.First == pair.Second);
-            var routes = (await ModuleFeatures.ReadAsync(new ClusterView(host), context.RequestAborted)).Routes
-                .Where(route => route.Module == module && Matches(route.Path.TrimEnd('/').Split('/')));
-            context.Response.Headers.Allow = string.Join(", ", routes.Select(static route => route.Method).Distinct());
+            context.Response.Headers.Allow = await ListMethodsAsync(context, module);
         }
+    }
+
+    private async Task RefuseMethodAsync(HttpContext context)
+    {
+        var module = RouteScope.NameOf(context, "name");
+        var methods = await ListMethodsAsync(context, module);
+        context.Response.Headers.Allow = methods;
+        throw new ProblemException(
+            StatusCodes.Status405MethodNotAllowed,
+            $"{context.Request.Method} is not allowed for this path; allowed methods: {(methods is "" ? "none" : methods)}");
+    }
+
+    private async Task<string> ListMethodsAsync(HttpContext context, string module)
+    {
+        var segments = PathOf(context).TrimEnd('/').Split('/');
+        bool Matches(ModuleFeatures.Route route)
+        {
+            var pattern = (route.Mount ?? route.Path).TrimEnd('/').Split('/');
+            return (route.Mount is null ? pattern.Length == segments.Length : pattern.Length <= segments.Length)
+                && pattern.Zip(segments).All(static pair => pair.First is ['{', ..] || pair.First == pair.Second);
+        }
+
+        var features = await ModuleFeatures.ReadAsync(new ClusterView(host), context.RequestAborted);
+        var routes = features.Routes.Where(route => route.Module == module && Matches(route));
+        return string.Join(", ", routes.Select(static route => route.Method).Distinct());
     }
 }

@@ -64,7 +64,11 @@ internal sealed class RouteUpload(HttpContext context, KeyWatch access, KeyThrot
         try
         {
             var length = await context.Request.Body.ReadAsync(buffer, cancellationToken);
-            await (length == 0 && turn is not null ? turn.TakeAsync(cancellationToken) : Task.CompletedTask);
+            if (length == 0 && turn is not null)
+            {
+                await turn.TakeAsync(cancellationToken);
+            }
+
             access.Require();
             return length;
         }

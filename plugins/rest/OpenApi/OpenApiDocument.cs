@@ -44,12 +44,26 @@ internal static partial class OpenApiDocument
         JsonObject paths = [];
         var schemas = new JsonObject { ["Problem"] = ResponseSchemas.Component("Problem") };
         AddModule(paths, module, new ModuleSchemas(schemas, module.Schemas, prefix: ""));
-        return Assemble(paths, paths.Count > 0 ? schemas : [], $"Module {module.Name}", module.Version is "" ? "0" : module.Version);
+        var version = module.Version is "" ? "0" : module.Version;
+        var document = Assemble(paths, paths.Count > 0 ? schemas : [], $"Module {module.Name}", version);
+        if (module.Routes.Where(static route => route.Mount is not null).DistinctBy(static route => route.Mount).ToList() is [_, ..] mounts)
+        {
+            document["info"]!["description"] = string.Join("\n\n", mounts.Select(DescribeMount));
+        }
+
+        return document;
+    }
+
+    private static string DescribeMount(ModuleFeatures.Route route)
+    {
+        var root = RouteProxy.RootOf(route.Module);
+        var document = route.Json.Text("openapi") is { Length: > 0 } path ? $" Its own document is `{root}{path}`." : "";
+        return $"This document does not describe the application at `{root}{route.Mount}`.{document}";
     }
 
     private static void AddModule(JsonObject paths, ModuleApi module, ModuleSchemas schemas)
     {
-        foreach (var route in module.Routes)
+        foreach (var route in module.Routes.Where(static route => route.Mount is null))
         {
             Add(paths, RouteProxy.RootOf(module.Name) + route.Path, route.Method, new ModuleOperation(route, schemas).Describe());
         }

@@ -10,6 +10,9 @@ namespace MgrPlatform.Plugins.Rest.Server;
 /// <param name="Handler">Handles the request.</param>
 internal sealed record RestRoute(string Method, string Path, string Summary, RequestDelegate Handler)
 {
+    /// <summary>As a method, it matches those that no other route of the path has.</summary>
+    public const string OtherMethods = "*";
+
     /// <summary>Query parameters: name and meaning.</summary>
     public IReadOnlyDictionary<string, string> Query { get; init; } = new Dictionary<string, string>();
 

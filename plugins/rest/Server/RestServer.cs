@@ -69,7 +69,13 @@ internal sealed class RestServer : IAsyncDisposable
         app.UseRouting();
         foreach (var route in routes)
         {
-            app.MapMethods(route.Path, route.Method == "GET" ? ["GET", "HEAD"] : [route.Method], context => HandleAsync(route, context));
+            string[] methods = route.Method switch
+            {
+                "GET" => ["GET", "HEAD"],
+                RestRoute.OtherMethods => [],
+                _ => [route.Method],
+            };
+            app.MapMethods(route.Path, methods, context => HandleAsync(route, context));
         }
 
         var server = new RestServer(app, transport);

@@ -180,9 +180,11 @@ internal sealed class HandlerCheck(
 
     private IEnumerable<Handler> FindRoutes() =>
         from route in ModuleRoute.All(host, plugin.Name)
+        where route.Mount is null || route.Method == "GET"
         let isReadOnly = route is { Method: "GET", Permission: "r" }
-        let skip = ReasonToSkip(isReadOnly, needsArguments: route.Path.Contains('{', StringComparison.Ordinal))
-        select new Handler($"route {route.Method} {route.Path}", skip, token => RouteTrial.RunAsync(host, plugin.Name, route.Path, token));
+        let skip = ReasonToSkip(isReadOnly, needsArguments: route.Mount is null && route.Path.Contains('{', StringComparison.Ordinal))
+        let name = route.Mount is null ? $"route {route.Method} {route.Path}" : $"mount {route.Mount}"
+        select new Handler(name, skip, token => RouteTrial.RunAsync(host, plugin.Name, route, token));
 
     private static string? ReasonToSkip(bool isReadOnly, bool needsArguments)
     {

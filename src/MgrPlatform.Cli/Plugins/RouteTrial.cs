@@ -13,13 +13,17 @@ internal static class RouteTrial
 
     private static readonly TimeSpan ReadTime = TimeSpan.FromSeconds(2);
 
-    public static async Task<CommandResult> RunAsync(ModuleHost host, string module, string path, CancellationToken cancellationToken)
+    public static async Task<CommandResult> RunAsync(ModuleHost host, string module, ModuleRoute route, CancellationToken cancellationToken)
     {
+        // An application need not have a page at its root. Its own 404 shows that it has started.
+        var (path, firstError) = route is { Mount: { } root, OpenApi: null } ? (root, 500) : (route.OpenApi ?? route.Path, 400);
         try
         {
             var response = await new ModuleRequests(host, module).SendAsync("GET", path, body: [], cancellationToken);
             await ReadBeginningAsync(response, cancellationToken);
-            return response.Status < 400 ? CommandResult.Done : CommandResult.Failure(Errno.InputOutput, $"HTTP status {response.Status}");
+            return response.Status < firstError
+                ? CommandResult.Done
+                : CommandResult.Failure(Errno.InputOutput, $"HTTP status {response.Status}");
         }
         catch (CommandException error)
         {

@@ -151,6 +151,8 @@ internal sealed class FakeChannel(FakeHostSetup setup, string dataDirectory) : I
         new(Text(parameters, "module"), Text(parameters, "method"), Text(parameters, "path"))
         {
             Query = parameters["query"].Deserialize<Dictionary<string, string[]>>()!,
+            QueryText = (string?)parameters["query_text"],
+            Origin = (string?)parameters["origin"],
             Headers = parameters["headers"].Deserialize<Dictionary<string, string>>()!,
             Caller = Text(parameters, "caller"),
             KeyKind = Enum.Parse<ApiKeyKind>($"{parameters["key_kind"] ?? "unknown"}".Replace("_", "", StringComparison.Ordinal), true),

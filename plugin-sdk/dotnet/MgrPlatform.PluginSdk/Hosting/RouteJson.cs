@@ -35,6 +35,16 @@ internal static class RouteJson
             parameters["key_kind"] = kind;
         }
 
+        if (call.QueryText is not null)
+        {
+            parameters["query_text"] = call.QueryText;
+        }
+
+        if (call.Origin is not null)
+        {
+            parameters["origin"] = call.Origin;
+        }
+
         if (call.AuditName is not null)
         {
             parameters["audit_name"] = call.AuditName;

@@ -5,7 +5,6 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Hosting;
-using Microsoft.AspNetCore.WebUtilities;
 
 namespace MgrPlatform.Cli.Plugins.Testing;
 
@@ -43,12 +42,6 @@ internal sealed class ModuleRequests(ModuleHost host, string module)
     private JsonElement Describe(string method, string url, int length)
     {
         var parts = url.Split('?', 2);
-        var query = new JsonObject();
-        foreach (var (name, values) in QueryHelpers.ParseQuery(parts.ElementAtOrDefault(1)))
-        {
-            query[name] = new JsonArray([.. values.Select(static value => (JsonNode?)value)]);
-        }
-
         var headers = Headers.Where(static header => RouteHeaderRules.ReachesModule(header.Key))
             .Select(static header => KeyValuePair.Create(header.Key, (JsonNode?)header.Value));
         var request = new JsonObject
@@ -56,7 +49,7 @@ internal sealed class ModuleRequests(ModuleHost host, string module)
             ["module"] = module,
             ["method"] = method,
             ["path"] = parts[0],
-            ["query"] = query,
+            ["query_text"] = parts.ElementAtOrDefault(1) ?? "",
             ["caller"] = Caller ?? "test",
             ["key_kind"] = KeyKind ?? "full",
             ["may_write"] = KeyKind != "read_only",

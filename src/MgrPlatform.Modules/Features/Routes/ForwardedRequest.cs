@@ -5,6 +5,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.PluginSdk.Hosting.Frames;
+using Microsoft.AspNetCore.WebUtilities;
 using static MgrPlatform.Modules.Data.Basics.CallParameters;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
@@ -20,7 +21,8 @@ internal sealed class ForwardedRequest
     /// <summary>A module must not learn the keys of its callers.</summary>
     private static readonly string[] Credentials = ["authorization", "proxy-authorization", "cookie", "x-api-key"];
 
-    private readonly Dictionary<string, string[]> _query = new(StringComparer.Ordinal);
+    // Only for a sender that has parsed the query itself.
+    private readonly List<(string Name, string[] Values)>? _query;
     private readonly Dictionary<string, string> _headers = new(StringComparer.Ordinal);
 
     /// <param name="body">Null if the parameters have it.</param>
@@ -49,11 +51,24 @@ internal sealed class ForwardedRequest
                 -Errno.TooLong, $"a request's body may have {MaxBodySize >> 20} MiB, and its path {MaxPathLength} characters");
         }
 
-        foreach (var member in Members(parameters, "query"))
+        if (OptionalText(parameters, "query_text") is { } query)
         {
-            _query[member.Name] = [.. member.Value.EnumerateArray().Select(static value => value.GetString() ?? "")];
+            QueryText = query;
+        }
+        else
+        {
+            _query = Members(parameters, "query").ConvertAll(static member =>
+                (member.Name, member.Value.EnumerateArray().Select(static value => value.GetString() ?? "").ToArray()));
+            QueryText = string.Join('&', _query.SelectMany(
+                static pair => pair.Values, static (pair, value) => $"{Uri.EscapeDataString(pair.Name)}={Uri.EscapeDataString(value)}"));
         }
 
+        if ((OptionalText(parameters, "origin") ?? "https://localhost").Split("://", 2) is not [("http" or "https") and var scheme, var host])
+        {
+            throw new ModuleCallException(-Errno.Invalid, "'origin' must have the form https://HOST:PORT");
+        }
+
+        (Scheme, Host) = (scheme, host);
         foreach (var header in Members(parameters, "headers"))
         {
             _headers[header.Name.ToLowerInvariant()] = header.Value.GetString() ?? "";
@@ -75,6 +90,16 @@ internal sealed class ForwardedRequest
 
     /// <summary>Percent-encoded.</summary>
     public string Path { get; }
+
+    /// <summary>Percent-encoded, and without the question mark.</summary>
+    public string QueryText { get; }
+
+    public string Scheme { get; }
+
+    /// <summary>The name and port that the client has used.</summary>
+    public string Host { get; }
+
+    public IEnumerable<string> HeaderNames => _headers.Keys;
 
     /// <summary>The identity of the client's API key.</summary>
     public string Caller { get; }
@@ -134,7 +159,7 @@ internal sealed class ForwardedRequest
     public void Write(Utf8JsonWriter writer, RouteMatch match)
     {
         writer.WriteString("method", match.Route.Method);
-        writer.WriteString("route", match.Route.Path);
+        writer.WriteString("route", match.Route.Mount?.Declared ?? match.Route.Path);
         writer.WriteString("path", "/" + string.Join('/', match.Segments));
         writer.WriteString("caller", Caller);
         if (KeyKind is not null)
@@ -147,10 +172,20 @@ internal sealed class ForwardedRequest
             _headers["content-length"] = length.ToString(CultureInfo.InvariantCulture);
         }
 
+        if (match.Mounted is { } mounted)
+        {
+            mounted.Write(writer);
+            _headers["host"] = Host;
+            if (Length is null)
+            {
+                _headers["transfer-encoding"] = "chunked"; // Without either header, frameworks assume that there is no body.
+            }
+        }
+
         WriteTexts(writer, "params", match.Parameters);
         WriteTexts(writer, "headers", _headers.Select(static header => (header.Key, header.Value)));
         writer.WriteStartObject("query");
-        foreach (var (name, values) in _query)
+        foreach (var (name, values) in match.Mounted is null ? _query ?? ParseQuery() : [])
         {
             writer.WriteStartArray(name);
             Array.ForEach(values, writer.WriteStringValue);
@@ -158,6 +193,17 @@ internal sealed class ForwardedRequest
         }
 
         writer.WriteEndObject();
+    }
+
+    private List<(string Name, string[] Values)> ParseQuery()
+    {
+        List<(string Name, string Value)> pairs = [];
+        foreach (var pair in new QueryStringEnumerable("?" + QueryText))
+        {
+            pairs.Add((pair.DecodeName().ToString(), pair.DecodeValue().ToString()));
+        }
+
+        return [.. pairs.GroupBy(static pair => pair.Name, static pair => pair.Value, static (name, values) => (name, values.ToArray()))];
     }
 
     private Encoding? StrictEncoding(string charset) => charset switch

@@ -43,7 +43,11 @@ internal sealed class RouteCalls(
     private async Task<ToolResponse> SendForToolAsync(JsonElement parameters, byte[] body, CancellationToken cancellationToken)
     {
         var pipe = body.Length > 0 ? new BodyPipe() : null;
-        _ = pipe is null ? Task.CompletedTask : WholeBodies.WriteAsync(new MessageBody { Bytes = body }, pipe);
+        if (pipe is not null)
+        {
+            _ = WholeBodies.WriteAsync(new MessageBody { Bytes = body }, pipe);
+        }
+
         var request = new ForwardedRequest(parameters, new MessageBody { Pipe = pipe });
         var reply = await ForwardAsync(sender: null, FindModule(request), request, static _ => { }, cancellationToken);
         return new ToolResponse(reply.Status, reply.Headers, reply.Body.Open());
@@ -121,16 +125,22 @@ internal sealed class RouteCalls(
             // Matched against the run that handles it: an upgrade may have changed the route's permission.
             var match = RouteMatch.Find(agent.Name, run.Declarations.All<RouteDeclaration>(), request.Method, request.Path);
             Authorize(request, route = match.Route, guardWrite);
-            var takesStream = RouteExchange.TakesStream(run, route);
+            var mounted = route.Mount is { } mount ? new MountedRequest(request, mount) : null;
+            if (mounted?.RefuseMethodOverride() is { } overriding)
+            {
+                return reply = overriding;
+            }
+
+            var takesStream = RouteExchange.TakesStream(run, route, request);
             if (request.Body.Pipe is not null && !takesStream)
             {
                 return null;
             }
 
             var refusal = request.Length > route.MaxBodyBytes ? RouteProblems.TooLarge(route, route.MaxBodyBytes.Value)
-                : RouteProblems.RefuseUndeclaredBody(route, request) ?? _limits.RefuseEarly(route, request)
-                ?? (takesStream ? null : request.ConvertToUtf8());
-            return reply = refusal ?? await HandleAsync(sender, agent, run, request, match, cancellationToken);
+                : RouteProblems.RefuseUndeclaredBody(route, request) ?? _limits.RefuseEarly(route, request, takesStream)
+                ?? (takesStream || mounted is not null ? null : request.ConvertToUtf8());
+            return reply = refusal ?? await HandleAsync(sender, agent, run, request, match with { Mounted = mounted }, cancellationToken);
         }
     }
 

@@ -23,6 +23,11 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
     private const int MaxSchemaLength = 64 << 10;
     private const int MaxSchemaDepth = 48; // The documents that contain it must stay within the 64 levels that JSON readers allow.
 
+    public static string[] Methods { get; } = ["GET", "POST", "PUT", "PATCH", "DELETE"];
+
+    /// <summary>Each is stricter than the one before.</summary>
+    public static string[] Permissions { get; } = ["r", "rw", Admin];
+
     public static DeclarationSection Section { get; } = new("routes", static input => ReadAll(input.Json, input.Misspellings));
 
     public string Summary => $"{Name}  [{Permission}]";
@@ -33,10 +38,13 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
     public string? BodySchema { get; private init; }
 
     /// <summary>Set if the route takes its body as a stream.</summary>
-    public long? MaxBodyBytes { get; private init; }
+    public long? MaxBodyBytes { get; init; }
 
     /// <summary>Those of <c>content-range</c> and <c>content-encoding</c> that the handler of a streamed body implements.</summary>
-    public ImmutableArray<string> BodyHeaders { get; private init; } = [];
+    public ImmutableArray<string> BodyHeaders { get; init; } = [];
+
+    /// <summary>Set if this route passes one method of every path below a mount to an application.</summary>
+    public MountDeclaration? Mount { get; init; }
 
     public string Name { get; } = $"{Method} {Path}";
 
@@ -44,6 +52,9 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
     private string Shape => $"{Method} /{string.Join('/', Segments.Select(static segment => IsParameter(segment) ? "{}" : segment))}";
 
     public static bool IsParameter(string segment) => segment.StartsWith('{');
+
+    public static bool IsValidPath(string path) =>
+        path.Length <= MaxPathLength && path.StartsWith('/') && Array.TrueForAll(Split(path), SegmentPattern().IsMatch);
 
     /// <summary>The segments of a path. A trailing slash makes no difference.</summary>
     public static string[] Split(string path)
@@ -66,7 +77,32 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
             json["body_schema"] = JsonNode.Parse(BodySchema);
         }
 
+        if (Mount is not null)
+        {
+            json["mount"] = Mount.Declared;
+        }
+
+        if (Mount?.OpenApi is { } document)
+        {
+            json["openapi"] = document;
+        }
+
         return json;
+    }
+
+    /// <exception cref="FormatException">The message names the member that is wrong.</exception>
+    public static (long? MaxBytes, ImmutableArray<string> Headers) ReadBodyRules(JsonElement json, string where, long? defaultBytes)
+    {
+        var maxBytes = !TryGet(json, "max_body_bytes", out var limit) ? defaultBytes
+            : Finite(limit) is >= 1 and var bytes && double.IsInteger(bytes) ? long.CreateSaturating(bytes)
+            : throw new FormatException($"'{where}max_body_bytes' must be a whole number above 0");
+        ImmutableArray<string> headers = [.. Texts(json, "body_headers", where, max: 2).Select(static name => name.ToLowerInvariant())];
+        if (headers.Any(name => maxBytes is null || name is not ("content-range" or "content-encoding")))
+        {
+            throw new FormatException($"'{where}body_headers' needs max_body_bytes, and can have only Content-Range and Content-Encoding");
+        }
+
+        return (maxBytes, headers);
     }
 
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
@@ -75,13 +111,13 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
         var routes = Objects(declarations, "routes", MaxRoutes)
             .Select((route, index) => Read(route, index, misspellings)).ToImmutableArray();
         RefuseDuplicates(routes.Select(static route => route.Shape), "route");
-        return routes;
+        return routes.AddRange(MountDeclaration.ReadAll(declarations));
     }
 
     private static RouteDeclaration Read(JsonElement json, int index, Misspellings misspellings)
     {
         var path = Text(json, "path", $"routes[{index}].");
-        if (path.Length > MaxPathLength || !path.StartsWith('/') || !Array.TrueForAll(Split(path), SegmentPattern().IsMatch))
+        if (!IsValidPath(path))
         {
             throw new FormatException(
                 $"'routes[{index}].path' is '{path}'; write it like /osds/{{id}}, with up to {MaxPathLength} characters. "
@@ -89,21 +125,13 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
         }
 
         var where = $"routes[{index}] ('{path}').";
-        var method = Choice(json, "method", where, ["GET", "POST", "PUT", "PATCH", "DELETE"]);
-        var permission = Choice(json, "perm", where, ["r", "rw", Admin], method == "GET" ? "r" : "rw");
+        var method = Choice(json, "method", where, Methods);
+        var permission = Choice(json, "perm", where, Permissions, method == "GET" ? "r" : "rw");
+        var (maxBodyBytes, bodyHeaders) = ReadBodyRules(json, where, defaultBytes: null);
         var route = new RouteDeclaration(method, path, Text(json, "desc", where, ""), permission)
         {
-            BodySchema = ReadSchema(json, where),
-            MaxBodyBytes = !TryGet(json, "max_body_bytes", out var limit) ? null
-                : Finite(limit) is >= 1 and var bytes && double.IsInteger(bytes) ? long.CreateSaturating(bytes)
-                : throw new FormatException($"'{where}max_body_bytes' must be a whole number above 0"),
-            BodyHeaders = [.. Texts(json, "body_headers", where, max: 2).Select(static name => name.ToLowerInvariant())],
+            BodySchema = ReadSchema(json, where), MaxBodyBytes = maxBodyBytes, BodyHeaders = bodyHeaders,
         };
-        if (route.BodyHeaders.Any(name => route.MaxBodyBytes is null || name is not ("content-range" or "content-encoding")))
-        {
-            throw new FormatException($"'{where}body_headers' needs max_body_bytes, and can have only Content-Range and Content-Encoding");
-        }
-
         RefuseDuplicates(route.Segments.Where(IsParameter), $"route '{route.Name}': the parameter");
         string[] asked = [permission, .. misspellings.CheckRoute(json, route.Name)];
         var strictest = Array.TrueForAll(asked, static value => value == "r") ? "r" : "rw";

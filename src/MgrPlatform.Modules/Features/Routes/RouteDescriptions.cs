@@ -84,7 +84,8 @@ internal sealed class RouteDescriptions(HostEnvironment env, ModuleDirectory mod
             if (!_described.TryGetValue(run, out var text))
             {
                 var routes = run.Declarations.All<RouteDeclaration>().ToList();
-                var json = Combine(routes, routes.Count > 0 ? await AskAsync(run, cancellationToken) : default);
+                var hasOwnRoutes = routes.Exists(static route => route.Mount is null);
+                var json = Combine(routes, hasOwnRoutes ? await AskAsync(run, cancellationToken) : default);
                 json.Insert(0, "version", run.Plugin.Manifest?.Version ?? "");
                 _described.AddOrUpdate(run, text = json.ToJsonString());
             }

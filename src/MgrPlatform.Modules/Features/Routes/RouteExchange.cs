@@ -33,7 +33,9 @@ internal sealed class RouteExchange(
         { CommandDeadline: var deadline } => deadline > options.StreamIdleTime ? deadline : options.StreamIdleTime,
     };
 
-    public static bool TakesStream(ModuleRun run, RouteDeclaration route) => route.MaxBodyBytes is not null && run.Runner.TakesStreams;
+    /// <summary>Most requests to a mount are short. They keep their deadline, and do not count as streams.</summary>
+    public static bool TakesStream(ModuleRun run, RouteDeclaration route, ForwardedRequest request) =>
+        route.MaxBodyBytes is not null && run.Runner.TakesStreams && (route.Mount is null || request.Body.Pipe is not null);
 
     /// <param name="activity">It is disposed when the module no longer works on the request.</param>
     /// <returns>The response, whose body is short or a stream.</returns>
@@ -89,7 +91,7 @@ internal sealed class RouteExchange(
             OuterTransactions.Write(writer, OuterTransactions.Read(request.Parameters));
         })
         {
-            Body = request.Body, TakesStream = TakesStream(run, match.Route),
+            Body = request.Body, TakesStream = TakesStream(run, match.Route, request), IsForApplication = match.Mounted is not null,
         };
         if (!call.TakesStream)
         {
@@ -97,7 +99,11 @@ internal sealed class RouteExchange(
         }
 
         var (transfer, maxLength) = (_transfer = BeginTransfer(), match.Route.MaxBodyBytes!.Value);
-        _ = request.Body.Pipe is { } pipe ? transfer.FollowRequestAsync(pipe, request.Length, maxLength, InspectPart) : Task.CompletedTask;
+        if (request.Body.Pipe is { } pipe)
+        {
+            _ = transfer.FollowRequestAsync(pipe, request.Length, maxLength, InspectPart);
+        }
+
         using var either = CancellationTokenSource.CreateLinkedTokenSource(transfer.Aborted, cancellationToken);
         var outcome = await run.CallAsync(call, either.Token);
 
@@ -131,7 +137,9 @@ internal sealed class RouteExchange(
         {
             if (outcome.Failure is null)
             {
-                return reply = FileRanges.Apply(RouteReply.Read(outcome.Response, outcome.Body, Warn), outcome.Response, request);
+                var read = RouteReply.Read(outcome.Response, outcome.Body, Warn, isFromApplication: match.Mounted is not null);
+                match.Mounted?.ResolveUrls(read.Headers);
+                return reply = FileRanges.Apply(read, outcome.Response, request);
             }
         }
         catch (FormatException error)

@@ -27,8 +27,9 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
     public bool IsEventStream => Body.Pipe is not null && RouteHeaderRules.IsEventStream(Headers["content-type"]);
 
     /// <param name="body">Null if the response is a line, which has its body inside.</param>
+    /// <param name="isFromApplication">A framework sets headers that no client would get, which must not fail its response.</param>
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
-    public static RouteReply Read(JsonElement response, MessageBody? body, Action<string> warn)
+    public static RouteReply Read(JsonElement response, MessageBody? body, Action<string> warn, bool isFromApplication = false)
     {
         if (response.ValueKind != JsonValueKind.Object)
         {
@@ -42,7 +43,7 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
         }
 
         var (bytes, contentType) = body is null ? ReadBody(response, warn) : ([], "application/octet-stream");
-        var headers = ReadHeaders(response);
+        var headers = ReadHeaders(response, isFromApplication);
         headers.TryAdd("content-type", contentType);
         var reply = new RouteReply((int)status.Value, headers, body ?? new MessageBody { Bytes = bytes });
         if (body?.Pipe is not null && headers.TryGetValue("content-length", out var text))
@@ -130,7 +131,7 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
         }
     }
 
-    private static Dictionary<string, string> ReadHeaders(JsonElement response)
+    private static Dictionary<string, string> ReadHeaders(JsonElement response, bool isFromApplication)
     {
         var headers = new Dictionary<string, string>(StringComparer.Ordinal);
         if (!TryGet(response, "headers", out var given))
@@ -145,6 +146,11 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
 
         foreach (var header in given.EnumerateObject())
         {
+            if (isFromApplication && !header.NameEquals("content-length") && !RouteHeaderRules.ReachesClient(header.Name))
+            {
+                continue;
+            }
+
             if (!HeaderName().IsMatch(header.Name) || header.Value.ValueKind != JsonValueKind.String
                 || header.Value.GetString() is not { Length: <= MaxHeaderLength } text
                 || UrlHeaders.Encode(header.Name, text) is not { Length: <= MaxHeaderLength } value

@@ -11,6 +11,9 @@ public static class RouteUrls
     /// <param name="address">The URI that <see cref="Server"/> has announced.</param>
     public static string BaseOf(string address, string module) => $"{address}api/v2/module/{module}/routes";
 
+    /// <summary>A mount is listed once, with its OpenAPI document or its root.</summary>
     public static IEnumerable<(string Method, string Path)> List(ModuleDeclarations declarations) =>
-        declarations.In(RouteDeclaration.Section).Cast<RouteDeclaration>().Select(static route => (route.Method, route.Path));
+        from route in declarations.All<RouteDeclaration>()
+        where route.Mount is null || route.Method == "GET"
+        select (route.Method, route.Mount is { } mount ? mount.OpenApi ?? mount.Prefix + "/" : route.Path);
 }

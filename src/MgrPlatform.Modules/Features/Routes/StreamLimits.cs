@@ -25,8 +25,8 @@ internal sealed class StreamLimits
     public void Remember(RouteDeclaration route, Func<ForwardedRequest, RouteReply?> check) => _checks.AddOrUpdate(route, check);
 
     /// <summary>The response for a request that is known to exceed a limit before its handler runs, or null.</summary>
-    public RouteReply? RefuseEarly(RouteDeclaration route, ForwardedRequest request) =>
-        route.MaxBodyBytes is not null ? RefuseStream(request)
+    public RouteReply? RefuseEarly(RouteDeclaration route, ForwardedRequest request, bool takesStream) =>
+        takesStream ? RefuseStream(request)
         : request.Method is not ("GET" or "HEAD") && _checks.TryGetValue(route, out var check) ? check(request)
         : null;
 

@@ -21,6 +21,9 @@ internal sealed record QueuedCall(string Method, string Name, Action<Utf8JsonWri
     /// <summary>Its route takes a stream, so it needs no place in the queue, and an idle limit applies instead of the deadline.</summary>
     public bool TakesStream { get; init; }
 
+    /// <summary>It is for a mounted application, which has a concurrency of its own.</summary>
+    public bool IsForApplication { get; init; }
+
     public RunnerCall SendTo(IRunner runner, TimeSpan remaining, bool isPipelined)
     {
         Action<Utf8JsonWriter> write = TakesStream ? Write : writer => WriteWithTimes(writer, remaining, isPipelined);

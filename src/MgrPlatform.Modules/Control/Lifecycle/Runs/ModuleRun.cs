@@ -22,7 +22,7 @@ namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 /// One loaded instance of a module's code. This class sends it commands within its limits, tracks the commands in progress, and waits
 /// for them when the run is replaced. Any thread may use it.
 /// </summary>
-#pragma warning disable CA1001 // The semaphore is never disposed:
+#pragma warning disable CA1001 // The semaphores are never disposed:
 // a caller that is queued when the run ends must still get its turn and receive the error.
 internal sealed class ModuleRun
 #pragma warning restore CA1001
@@ -37,6 +37,9 @@ internal sealed class ModuleRun
     // A command that is past its deadline gets the same time again, up to this limit, before its module is killed.
     private const int MaxGraceSeconds = 60;
 
+    // A web framework expects concurrent requests, even in a module that handles one command at a time.
+    private const int MinApplicationConcurrency = 64;
+
     private readonly Plugin _plugin;
     private readonly Func<PluginLimits> _limits;
     private readonly IRunner _runner;
@@ -46,6 +49,7 @@ internal sealed class ModuleRun
     private readonly StackLog _stackLog;
     private readonly RunnerPings _pings;
     private readonly SemaphoreSlim _permits;
+    private readonly SemaphoreSlim _applicationPermits;
     private readonly RoutePipeline? _pipeline;
     private readonly ConcurrentDictionary<long, CommandInFlight> _inFlight = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -81,6 +85,7 @@ internal sealed class ModuleRun
         Declarations = declarations;
         Options = new OptionTable(plugin.Name, declarations.Options);
         _permits = new SemaphoreSlim(plugin.Limits.Concurrency);
+        _applicationPermits = new SemaphoreSlim(Math.Max(MinApplicationConcurrency, plugin.Limits.Concurrency));
         _pipeline = runner.QueuesRoutes ? new RoutePipeline(time) : null;
         Notifications = new NotificationPump(runner, declarations.NotifyTypes, time, OnNotifyFailed);
     }
@@ -244,13 +249,14 @@ internal sealed class ModuleRun
     public async Task<CallOutcome> CallAsync(QueuedCall request, CancellationToken cancellationToken)
     {
         var limit = request.TakesStream ? Timeout.InfiniteTimeSpan : Limits.CommandDeadline;
-        if (request.TakesStream || _permits.Wait(0, CancellationToken.None))
+        var permits = PermitsFor(request);
+        if (request.TakesStream || permits.Wait(0, CancellationToken.None))
         {
             return await SendAsync(request, limit, isPipelined: false, cancellationToken);
         }
 
         var arrived = _time.GetTimestamp();
-        if (request.Method == "route" && _pipeline?.TryEnter() == true
+        if (PipelineFor(request)?.TryEnter() == true
             && await SendAsync(request, limit, isPipelined: true, cancellationToken) is var sent
             && !RoutePipeline.WasReturned(sent.Response))
         {
@@ -270,7 +276,7 @@ internal sealed class ModuleRun
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            if (OverdueWhileFull() is { } overdue)
+            if (OverdueWhileFull(permits) is { } overdue)
             {
                 return CallOutcome.Failed(
                     Errno.TryAgain,
@@ -278,7 +284,7 @@ internal sealed class ModuleRun
                         + $"for {_time.GetElapsedTime(overdue.Started).TotalSeconds:0} s, past its deadline; try again later");
             }
 
-            await _permits.WaitAsync(either.Token);
+            await permits.WaitAsync(either.Token);
         }
         catch (OperationCanceledException)
         {
@@ -346,6 +352,10 @@ internal sealed class ModuleRun
 
     private TimeSpan CommitTime => Calls?.Agent.Commits.Total ?? TimeSpan.Zero;
 
+    private SemaphoreSlim PermitsFor(QueuedCall request) => request.IsForApplication ? _applicationPermits : _permits;
+
+    private RoutePipeline? PipelineFor(QueuedCall request) => request is { Method: "route", IsForApplication: false } ? _pipeline : null;
+
     /// <summary>The permit is released only when the module replies, however late that is.</summary>
     private async Task<JsonElement> HoldPermitAsync(long id, bool isPipelined, Task<JsonElement> reply)
     {
@@ -361,7 +371,7 @@ internal sealed class ModuleRun
 
     private void Finish(long id, bool isPipelined)
     {
-        if (!_inFlight.TryRemove(id, out _))
+        if (!_inFlight.TryRemove(id, out var command))
         {
             return; // A route that takes a stream has no permit.
         }
@@ -372,14 +382,14 @@ internal sealed class ModuleRun
         }
         else
         {
-            _permits.Release();
+            command.Permits.Release();
         }
     }
 
     private async Task<CallOutcome> SendAsync(QueuedCall request, TimeSpan remaining, bool isPipelined, CancellationToken cancellationToken)
     {
         var id = Interlocked.Increment(ref _lastCommand);
-        var command = new CommandInFlight(request.Name, _time.GetTimestamp(), CommitTime);
+        var command = new CommandInFlight(request.Name, _time.GetTimestamp(), CommitTime, PermitsFor(request));
         _ = request.TakesStream || _inFlight.TryAdd(id, command);
         var call = request.SendTo(_runner, remaining, isPipelined);
         if (call.IsUnsent)
@@ -397,7 +407,7 @@ internal sealed class ModuleRun
                 return new CallOutcome(reply);
             }
 
-            (request.Method == "route" ? _pipeline : null)?.NoteResponse();
+            PipelineFor(request)?.NoteResponse();
             _account.CountCall(_time.GetElapsedTime(command.Started));
             _log.UnknownMembers.CheckResult(request.Method, reply);
             return new CallOutcome(reply) { Body = call.ReadBody?.Invoke() };
@@ -441,14 +451,14 @@ internal sealed class ModuleRun
     /// Returns the oldest command if it is past its deadline and the run is at its concurrency limit. A new command then fails at once,
     /// because it would only wait in the queue until its own deadline.
     /// </summary>
-    private CommandInFlight? OverdueWhileFull()
+    private CommandInFlight? OverdueWhileFull(SemaphoreSlim permits)
     {
-        if (_permits.CurrentCount > 0 || Limits is not { HasDeadline: true, CommandDeadline: var deadline })
+        if (permits.CurrentCount > 0 || Limits is not { HasDeadline: true, CommandDeadline: var deadline })
         {
             return null;
         }
 
-        var oldest = _inFlight.Values.MinBy(command => command.Started);
+        var oldest = _inFlight.Values.Where(command => command.Permits == permits).MinBy(static command => command.Started);
         return oldest is not null && _time.GetElapsedTime(oldest.Started) > deadline ? oldest : null;
     }
 
@@ -474,7 +484,7 @@ internal sealed class ModuleRun
         Crashed?.Invoke("notify", error.Traceback is { Length: > 0 } trace ? trace : error.Message);
     }
 
-    private sealed record CommandInFlight(string Prefix, long Started, TimeSpan CommitTime)
+    private sealed record CommandInFlight(string Prefix, long Started, TimeSpan CommitTime, SemaphoreSlim Permits)
     {
         private int _isOverdue;
 
