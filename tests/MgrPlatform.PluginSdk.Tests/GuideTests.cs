@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
-/// <summary>The first module of docs/module-authors/dotnet.md.</summary>
+/// <summary>A module that combines a command, routes, a schedule, a metric and an injected logger.</summary>
 public sealed class GuideTests
 {
     [Fact]

@@ -60,7 +60,6 @@ public sealed class ManualTests
     [Theory]
     [Trait("matrix", "full")]
     [InlineData("start/write-a-module")]
-    [InlineData("module-authors/dotnet")]
     [InlineData("operators/manager")]
     public Task The_commands_of_a_tutorial_print_what_it_shows(string tutorial) => FollowAsync($"docs/{tutorial}.md", isInstalled: true);
 

@@ -6,7 +6,7 @@ using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Integration.Tests.Plugins;
 
-/// <summary>The cells of the guide's table that say "manager": each is tried on a <c>mgrp dev</c> that may be lost.</summary>
+/// <summary>The cells of <c>HostileTable</c> that say "manager": each is tried on a <c>mgrp dev</c> that may be lost.</summary>
 [Trait("matrix", "full")]
 public sealed class HostedHostileTests
 {

@@ -9,7 +9,7 @@ using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Host;
 
-/// <summary>The cells of the guide's table that leave the manager whole; the integration tests have the others.</summary>
+/// <summary>The cells of <c>HostileTable</c> that leave the manager whole; the integration tests have the others.</summary>
 [Trait("tier", "slow")]
 [Collection(AloneCollection.Name)]
 public sealed class HostileReachTests

@@ -1,6 +1,6 @@
 namespace MgrPlatform.TestKit.Hosting;
 
-/// <summary>The guide's table of whom a hostile module reaches, and the modules that try.</summary>
+/// <summary>The table of what each fault of a module affects, and the modules that cause those faults.</summary>
 public static class HostileTable
 {
     private static Task<string>? _built;
@@ -8,7 +8,7 @@ public static class HostileTable
     /// <summary>A runtime is an isolation and a language: <c>shared py</c>.</summary>
     public static IEnumerable<(string Attack, string Runtime, string Reach)> Cells()
     {
-        var rows = File.ReadLines(RepositoryFolder.File("docs/reference/runtimes.md"))
+        var rows = File.ReadLines(RepositoryFolder.File("tests/assets/fault-isolation.md"))
             .SkipWhile(static line => !line.Contains("| child js |", StringComparison.Ordinal)).TakeWhile(static line => line.Length > 0)
             .Select(static line => line.Split('|', StringSplitOptions.TrimEntries)).ToList();
         return rows[2..].SelectMany(row => rows[0].Zip(row, (runtime, reach) => (row[1].Trim('`'), runtime, reach)).Take(3..^1));
