@@ -58,7 +58,7 @@ export class ClusterError extends Error {
 }
 
 /** A temporary cluster with the plugin enabled. Each call resolves when the manager and the module have reacted to it. */
-export class Cluster {
+export class Cluster implements AsyncDisposable {
   private constructor();
   /** Starts the cluster for the plugin in this directory. */
   static start(plugin: string | URL, options?: ClusterOptions): Promise<Cluster>;
@@ -100,4 +100,6 @@ export class Cluster {
   failover(): Promise<void>;
   /** Stops the cluster and deletes it. */
   close(): Promise<void>;
+  /** Calls `close` at the end of the block that has `await using cluster = await Cluster.start(...)`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }

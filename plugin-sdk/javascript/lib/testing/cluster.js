@@ -168,6 +168,10 @@ class Cluster {
     clearTimeout(timer);
   }
 
+  [Symbol.asyncDispose]() {
+    return this.close();
+  }
+
   /** @param {string} form @param {string} method @param {string} path @param {unknown} body @param {RequestOptions} [options] */
   #request(form, method, path, body, { headers, caller, keyKind } = {}) {
     const content = body instanceof Uint8Array ? { body_base64: Buffer.from(body).toString('base64') } : { body };
