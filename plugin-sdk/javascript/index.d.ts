@@ -5,6 +5,7 @@
 import type { Server as NetServer } from 'node:net';
 import type { Documents } from './documents.js';
 import type { MetricTable, Metrics } from './types/metrics.js';
+import type { Mount } from './types/mounts.js';
 import type { PgStats } from './types/pg-stats.js';
 import type { PlacementModel } from './types/placement.js';
 import type { Route, RouteCall, RouteCallResult } from './types/routes.js';
@@ -15,6 +16,7 @@ import type { Table } from './types/tables.js';
 export * from './documents.js';
 export * from './types/findings.js';
 export * from './types/metrics.js';
+export * from './types/mounts.js';
 export * from './types/pg-stats.js';
 export * from './types/placement.js';
 export * from './types/records.js';
@@ -468,6 +470,8 @@ export interface ModuleDefinition<O extends OptionTable, S extends string, X ext
   jobs?: Record<string, JobDefinition<Mgr<O, X>>>;
   /** HTTP handlers by method and path, such as `'GET /osds/{id}'`. The `rest` module serves them. */
   routes?: { [K in R]: Route<NoInfer<K>, Mgr<O, X>> };
+  /** Applications of a web framework, by their path below the module's routes, such as `'/app'`. They need Node.js. */
+  mounts?: Record<string, Mount<Mgr<O, X>>>;
   /** Commands by their signature in Ceph's syntax: `'hello name=person,type=CephString,req=false'`. */
   commands?: { [K in S]: Command<NoInfer<K>, Mgr<O, X>> };
   /** Handlers by notification type. The next notification of a type is delivered when the previous one has been handled. */
@@ -503,6 +507,7 @@ export abstract class MgrModule<O extends OptionTable = any, X extends MetricTab
   static schedules?: Record<string, ScheduleTiming & { handler: string | Schedule<Mgr>['handler'] }>;
   static jobs?: Record<string, JobDefinition<Mgr, string>>;
   static routes?: Record<string, Omit<Route<string, Mgr>, 'handler'> & { handler: string | Route<string, Mgr>['handler'] }>;
+  static mounts?: Record<string, Mount<Mgr, string>>;
   static commands?: Record<string, Omit<Command<any, any>, 'handler'> & { handler: string | Command<any, any>['handler'] }>;
   static notify?: Record<string, string | ((event: NotifyEvent<any>, mgr: Mgr) => void | Promise<void>)>;
   static methods?: Record<string, string | Method['handler'] | (Omit<Method, 'handler'> & { handler: string | Method['handler'] })>;

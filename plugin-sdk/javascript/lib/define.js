@@ -22,7 +22,7 @@ class MgrModule {
 /** The members that a definition may have, so that a misspelt one is noticed. */
 const KNOWN = new Set([
   'options', 'commands', 'notify', 'methods', 'load', 'canRun', 'serve', 'serveStandby', 'configNotify', 'shutdown',
-  'exportState', 'importState', 'migrateStore', 'schedules', 'jobs', 'metrics', 'routes', 'unknown',
+  'exportState', 'importState', 'migrateStore', 'schedules', 'jobs', 'metrics', 'routes', 'mounts', 'unknown',
 ]);
 
 module.exports = { defineModule, MgrModule, MARK, KNOWN };

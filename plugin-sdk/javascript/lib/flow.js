@@ -10,6 +10,7 @@ const { collectGarbage } = require('./garbage.js');
  * @property {object} [cause] The request of the host, as the protocol's `cause`.
  * @property {number[]} [within] The transactions that have caused that request.
  * @property {{id: number, isRunning: boolean}} [transaction] The transaction whose function has started the code.
+ * @property {(error: unknown) => boolean} [handleUncaught] Returns true if the error fails only this flow, and not the module.
  */
 
 const WORK = new Set(['PROMISE', 'Timeout', 'Immediate', 'FSREQCALLBACK']);

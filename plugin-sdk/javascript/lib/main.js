@@ -3,6 +3,7 @@
 const { Connection } = require('./connection.js');
 const { connect } = require('./descriptors.js');
 const { traceback } = require('./errors.js');
+const { currentFlow } = require('./flow.js');
 const { Runner } = require('./runner.js');
 const { startWatchdog } = require('./watchdog.js');
 const { version } = require('../package.json');
@@ -15,6 +16,7 @@ async function main() {
   const { MGRP_SOCKET: socket, MGRP_TOKEN: token, MGRP_MODULE: module } = process.env;
   Error.stackTraceLimit = 30; // Node's own frames fill the usual ten before the author's come.
   delete process.env.MGRP_TOKEN; // The module, and what it starts, has no use for it.
+  process.env.NODE_ENV ??= 'production'; // Otherwise Express, for one, sends stack traces to clients.
   if (!socket || !token || !module) {
     die('the environment lacks MGRP_SOCKET, MGRP_TOKEN or MGRP_MODULE. The host sets them; "mgrp ceph module attach NAME" prints them.');
   }
@@ -66,6 +68,9 @@ async function main() {
 function uncaught(runner, error) {
   if (require('./transactions.js').isReportedByTransaction(error)) {
     process.stderr.write(`${traceback(error)}\n`);
+    return;
+  }
+  if (currentFlow()?.handleUncaught?.(error)) {
     return;
   }
   process.stderr.write(`uncaught exception; the module will be restarted\n${traceback(error)}\n`);

@@ -1,9 +1,8 @@
 'use strict';
 
 const { Buffer } = require('node:buffer');
-const { HostError, StreamError, moduleFault, summary, traceback } = require('./errors.js');
+const { HostError, RpcError, StreamError, moduleFault, summary, traceback } = require('./errors.js');
 const { HEADER_BYTES, Kind } = require('./frames.js');
-const { callRoute } = require('./routes.js');
 
 const FRAMED_BODY_BYTES = 1024 * 1024;
 const ERRORS_OF_A_CANCEL = ['ABORT_ERR', 'ERR_STREAM_PREMATURE_CLOSE'];
@@ -16,9 +15,10 @@ const ERRORS_OF_A_CANCEL = ['ABORT_ERR', 'ERR_STREAM_PREMATURE_CLOSE'];
 /**
  * @typedef {object} Surroundings
  * @property {Connection} connection
- * @property {{log: {error(format: string, ...values: unknown[]): void}}} mgr
+ * @property {{log: Record<'error' | 'warning', (format: string, ...values: unknown[]) => void>}} mgr
  * @property {() => void} flushMetrics
  */
+/** @typedef {(sent: Record<string, any>, mgr: Surroundings['mgr'], signal: AbortSignal) => Promise<WireResponse>} Responder */
 
 /** One `route` request of the host, from its arrival until its response is complete. */
 class RouteCall {
@@ -51,15 +51,15 @@ class RouteCall {
     this.#stop();
   }
 
-  /** @param {import('./routes.js').DeclaredRoute} route @returns {Promise<object | undefined>} A result that needs a line. */
-  async run(route) {
+  /** @param {Responder} respond @returns {Promise<object | undefined>} A result that needs a line. */
+  async run(respond) {
     try {
       // From a microtask, a stream that the handler returns gets its listeners before it can emit an error or data in the next tick.
       await undefined;
       if (!this.#isWanted) {
         return undefined;
       }
-      const result = await this.#callHandler(route);
+      const result = await this.#callHandler(respond);
       const { body, source } = result;
       if (source !== undefined) {
         await this.#sendStream(result, source);
@@ -78,12 +78,12 @@ class RouteCall {
     }
   }
 
-  /** @param {import('./routes.js').DeclaredRoute} route */
-  async #callHandler(route) {
+  /** @param {Responder} respond */
+  async #callHandler(respond) {
     try {
-      return await callRoute(route, this.#sent, this.#surroundings.mgr, this.#controller.signal);
+      return await respond(this.#sent, this.#surroundings.mgr, this.#controller.signal);
     } catch (error) {
-      throw moduleFault(error);
+      throw error instanceof RpcError ? error : moduleFault(error);
     } finally {
       this.#surroundings.flushMetrics(); // A caller that has its response must also see the metrics that its request has changed.
     }

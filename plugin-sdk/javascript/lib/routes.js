@@ -103,23 +103,23 @@ function declareRoutes(routes, handlerOf, commandPermissions) {
       throw new TypeError(`route "${key}": perm is "${perm}"; it must be "r", "rw" or "admin"`);
     }
     const unknown = unknownProperties(route, ['desc', 'perm', 'schema', 'maxBodyBytes', 'bodyHeaders', 'handler']);
-    const declaration = { method, path, desc: route.desc ?? '', perm, ...declareStream(route, key), ...unknown };
+    const declaration = { method, path, desc: route.desc ?? '', perm, ...declareBodyLimit(route, `route "${key}"`), ...unknown };
     declared.set(key, { handler: withSchema(handler, route.schema, key), declaration, schema: route.schema ?? {} });
   }
   return declared;
 }
 
-/** @param {{maxBodyBytes?: any, bodyHeaders?: unknown, schema?: {body?: unknown}}} route @param {string} key */
-function declareStream({ maxBodyBytes, bodyHeaders, schema }, key) {
+/** @param {{maxBodyBytes?: any, bodyHeaders?: unknown, schema?: {body?: unknown}}} route @param {string} what */
+function declareBodyLimit({ maxBodyBytes, bodyHeaders, schema }, what) {
   const headers = bodyHeaders === undefined ? {} : { body_headers: bodyHeaders };
   if (maxBodyBytes === undefined) {
     return headers;
   }
   if (!Number.isSafeInteger(maxBodyBytes) || maxBodyBytes < 1) {
-    throw new TypeError(`route "${key}": maxBodyBytes is ${String(maxBodyBytes)}; it must be a positive whole number`);
+    throw new TypeError(`${what}: maxBodyBytes is ${String(maxBodyBytes)}; it must be a positive whole number`);
   }
   if (schema?.body !== undefined) {
-    throw new TypeError(`route "${key}" has maxBodyBytes, so its schema cannot have a body; read request.stream instead`);
+    throw new TypeError(`${what} has maxBodyBytes, so its schema cannot have a body; read request.stream instead`);
   }
   return { max_body_bytes: maxBodyBytes, ...headers };
 }
@@ -252,19 +252,24 @@ function statusOfError(error) {
   return error instanceof StreamError || (error?.name === 'AbortError' && error.cause instanceof StreamError) ? 400 : undefined;
 }
 
+/** @param {any} error It is thrown again if it is a failure of the module. */
+function responseOfError(error) {
+  const status = statusOfError(error);
+  if (status === undefined) {
+    throw error;
+  }
+  // The header makes the host send it as problem details.
+  return responseOf(new RouteResponse({ error: error.message }, { status, headers: { 'x-mgrp-error': '1' } }));
+}
+
 /** @param {DeclaredRoute} route @param {Record<string, any>} sent @param {object} mgr @param {AbortSignal} signal */
 async function callRoute({ handler, declaration }, sent, mgr, signal) {
   try {
     const result = await handler(requestOf(sent, declaration.max_body_bytes !== undefined, signal), mgr);
     return responseOf(isCommandResult(result) ? outputOf(result) : result);
-  } catch (/** @type {any} */ error) {
-    const status = statusOfError(error);
-    if (status !== undefined) {
-      // The header makes the host send it as problem details.
-      return responseOf(new RouteResponse({ error: error.message }, { status, headers: { 'x-mgrp-error': '1' } }));
-    }
-    throw error;
+  } catch (error) {
+    return responseOfError(error);
   }
 }
 
-module.exports = { RouteResponse, RouteError, declareRoutes, describeRoutes, callRoute };
+module.exports = { RouteResponse, RouteError, declareBodyLimit, declareRoutes, describeRoutes, callRoute, responseOfError };

@@ -14,7 +14,7 @@ const { declareMethods, handlerOfMethod } = require('./methods.js');
 const { MetricRegistry } = require('./metrics.js');
 const { Mgr } = require('./mgr.js');
 const { Options, declareOptions } = require('./options.js');
-const { declareRoutes, describeRoutes } = require('./routes.js');
+const { callRoute, declareRoutes, describeRoutes } = require('./routes.js');
 const { declareSchedules, runOf } = require('./schedules.js');
 const { Store } = require('./store.js');
 
@@ -43,7 +43,7 @@ class Runner {
   #clock = () => Date.now();
   #metrics;
   #mgr;
-  #mgrFor; // Makes a view of the manager whose calls name their cause, for the action log.
+  #mgrFor; // Makes a view of the manager whose calls name their cause, for the action log. Without one, each call names its flow's.
   #target; // The definition, or the instance of the class: what handlers have as `this`.
   #declared; // The definition, or the class: what has the declarations.
   #commands = new Map();
@@ -51,6 +51,8 @@ class Runner {
   #jobs = new Map();
   #jobSteps = new JobSteps((method, params) => this.#host.notify(method, params));
   #routes = new Map();
+  #mounts = new Map();
+  #mounting = null; // Settles when the factories of all mounts have returned.
   #routeSurroundings;
   #RouteCall; // Loaded with the first request.
   #running = new Map(); // Requests in progress that can be cancelled.
@@ -154,7 +156,9 @@ class Runner {
       };
       this.#mgr = new Mgr({ ...parts, call });
       this.#mgrFor = (cause) => new Mgr({
-        ...parts, call: (method, args, settings) => call(method, LOGGED_CALLS.has(method) ? { ...args, ...cause } : args, settings),
+        ...parts,
+        call: (method, args, settings) =>
+          call(method, LOGGED_CALLS.has(method) ? { ...args, ...(cause ?? currentFlow()?.cause) } : args, settings),
       });
       this.#target = typeof this.#declared === 'function' ? new this.#declared(this.#mgr) : this.#declared;
       const handlerOf = (entry, what) => this.#handlerOf(entry?.handler ?? entry, what);
@@ -162,6 +166,9 @@ class Runner {
       this.#schedules = declareSchedules(this.#declared.schedules, handlerOf);
       this.#jobs = declareJobs(this.#declared.jobs, handlerOf);
       this.#routes = declareRoutes(this.#declared.routes, handlerOf, (route) => this.#commandPermissionsOf(route));
+      if (this.#declared.mounts) {
+        this.#mounts = require('./mounts.js').declareMounts(this.#declared.mounts, this.#target);
+      }
       this.#warnOfUnknown(warnings);
       await this.#target.load?.(this.#mgr);
       const reason = await this.#target.canRun?.(this.#mgr) ?? true;
@@ -172,6 +179,7 @@ class Runner {
         jobs: [...this.#jobs.values()].map((job) => job.declaration),
         metrics: this.#metrics.declarations,
         routes: [...this.#routes.values()].map((route) => route.declaration),
+        ...(this.#mounts.size > 0 && { mounts: [...this.#mounts.values()].map((mount) => mount.declaration) }),
         notify_types: Object.keys(this.#declared.notify ?? {}),
         can_run: reason === true,
         can_run_reason: reason === true ? '' : String(reason || 'the module reports that it cannot run here, without a reason'),
@@ -248,7 +256,19 @@ class Runner {
     if (typeof this.#target?.[this.#work] === 'function' && this.#serving === null) {
       this.#serving = this.#serve();
     }
+    if (this.#work === 'serve') {
+      this.#mounting ??= Promise.all([...this.#mounts.values()].map((mount) => this.#startMount(mount)));
+    } else {
+      this.#mounts.forEach((mount) => mount.refuse('this manager is a standby'));
+    }
     return {};
+  }
+
+  async #startMount(mount) {
+    await new Promise(setImmediate); // As for serve, the response to `start` is sent first.
+    if (!this.#stop.signal.aborted) {
+      await mount.start(this.#mgrFor()).catch((error) => this.fault(error));
+    }
   }
 
   async #serve() {
@@ -305,7 +325,7 @@ class Runner {
   }
 
   async #route(params, id) {
-    const route = this.#routes.get(`${params.method} ${params.route}`);
+    const route = params.mount ? this.#mounts.get(params.route) : this.#routes.get(`${params.method} ${params.route}`);
     if (route === undefined) {
       params.stream?.cancel('there is no such route');
       throw new RpcError(-32000, `this module has no route "${params.method} ${params.route}"`, { errno: -2 });
@@ -317,7 +337,7 @@ class Runner {
     const call = new this.#RouteCall(id, params, this.#routeSurroundings);
     this.#running.set(id, call);
     try {
-      return await call.run(route);
+      return await call.run(params.mount ? route.respond : (sent, mgr, signal) => callRoute(route, sent, mgr, signal));
     } finally {
       this.#running.delete(id);
     }
@@ -399,10 +419,17 @@ class Runner {
     // A generator that returns because the module stops would otherwise end its stream as if that were complete.
     this.#host.closeStreams('the module is shutting down');
     this.#stop.abort();
+    if (this.#mounts.size > 0) {
+      this.#mounts.forEach((mount) => mount.refuse('the module is shutting down'));
+      // The module's shutdown can then release what a factory was still creating.
+      await this.#awaitEnd(this.#mounting, Math.min(SERVE_GRACE_MS, deadlineMs / 4),
+        'the factory of a mount did not return before the shutdown');
+    }
     try {
       await this.#inModule(() => this.#target?.shutdown?.(this.#mgr, reason));
     } finally {
-      await this.#serveEnded(Math.min(SERVE_GRACE_MS, deadlineMs / 2));
+      await this.#awaitEnd(this.#serving, Math.min(SERVE_GRACE_MS, deadlineMs / 2),
+        'serve did not return when its signal was aborted: pass the signal to the operations that it awaits');
       this.#log.flush();
     }
     return exportsState ? { state: await this.#exportState() } : {};
@@ -417,13 +444,13 @@ class Runner {
     }
   }
 
-  async #serveEnded(graceMs) {
+  async #awaitEnd(work, graceMs, warning) {
     let timer;
     const late = new Promise((resolve) => {
       timer = setTimeout(resolve, graceMs, true);
     });
-    if (await Promise.race([this.#serving, late])) {
-      this.#mgr.log.warning('serve did not return when its signal was aborted: pass the signal to the operations that it awaits');
+    if (await Promise.race([work, late]) === true) {
+      this.#mgr.log.warning(warning);
     }
     clearTimeout(timer);
   }

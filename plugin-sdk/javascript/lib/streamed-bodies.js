@@ -176,4 +176,4 @@ async function statIfAtStart({ fd, path, start }) {
   return named.dev === status.dev && named.ino === status.ino ? status : undefined;
 }
 
-module.exports = { openBody };
+module.exports = { bytesOf, openBody };
