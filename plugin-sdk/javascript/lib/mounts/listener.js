@@ -21,8 +21,7 @@ const INVALID = 'the request has an invalid URL or header';
 /** @typedef {import('node:http').ServerResponse} ServerResponse */
 /** @typedef {import('../route-call.js').Surroundings['mgr']} Mgr */
 
-/** @type {WeakMap<object, Exchange>} By socket. */
-const exchanges = new WeakMap();
+const EXCHANGE = Symbol('exchange');
 
 /** @param {Record<string, any>} sent @returns {number | string | undefined} Undefined if the request has no body. */
 function lengthOf({ stream, body, headers }) {
@@ -63,8 +62,13 @@ class Exchange {
   constructor(sent, mgr) {
     this.#sent = sent;
     this.#mgr = mgr;
-    this.#socket = new MemorySocket(sent.mount.scheme === 'https');
-    exchanges.set(this.#socket, this);
+    const socket = Object.assign(new MemorySocket(sent.mount.scheme === 'https'), { [EXCHANGE]: /** @type {unknown} */ (this) });
+    // The server's parser keeps the socket until a full garbage collection, which must not keep the rest of the request too.
+    // The listeners of this event that follow are still called.
+    this.#socket = socket.once('close', () => {
+      socket[EXCHANGE] = undefined;
+      socket.removeAllListeners();
+    });
   }
 
   /** @param {import('node:http').Server} server @param {AbortSignal} signal */
@@ -172,7 +176,7 @@ class Exchange {
 /** @param {Function} listener @returns {import('../route-call.js').Responder} */
 function adapt(listener) {
   const server = createServer({ keepAliveTimeout: 0, maxHeaderSize: MAX_HEAD_BYTES, requireHostHeader: false });
-  server.on('request', (request, response) => exchanges.get(request.socket)?.serve(listener, request, response));
+  server.on('request', (request, response) => /** @type {any} */ (request.socket)[EXCHANGE]?.serve(listener, request, response));
   server.on('clientError', (_error, /** @type {any} */ socket) => socket.fail(new RouteError(400, INVALID)));
   return (sent, mgr, signal) => new Exchange(sent, mgr).run(server, signal);
 }
