@@ -35,6 +35,7 @@ class LoopThread:
         self._is_closed = False
         self._tasks: set[asyncio.Task[None]] = set()  # The loop has only weak references.
         self._waiters: dict[threading.Event, Cancellation] = {}
+        self._main: asyncio.Task[None] | None = None
         self.thread = threading.Thread(target=self._run, name="mgr.loop", daemon=True)
         self.mistakes = LoopMistakes(self.loop, self.thread)
         try:
@@ -107,7 +108,7 @@ class LoopThread:
         with self._lock:
             for cancellation in self._waiters.values():
                 cancellation.cancel()
-        tasks = asyncio.all_tasks() - {asyncio.current_task()}
+        tasks = asyncio.all_tasks() - {asyncio.current_task(), self._main}
         for task in tasks - self._tasks:
             task.cancel()
         if tasks:
@@ -117,15 +118,19 @@ class LoopThread:
     def _run(self) -> None:
         asyncio.set_event_loop(self.loop)
         while True:
+            # As with `asyncio.run`, there is a main task. Without one, AnyIO stops its worker threads after each task that has used them.
+            if self._main is None or self._main.done():
+                self._main = self.loop.create_task(_wait_forever(), name="mgr.main")
             try:
-                self.loop.run_forever()
+                self.loop.run_until_complete(self._main)
             except BaseException:  # A task that the module has started itself has called sys.exit.
-                if not self._is_closed:
+                if not self._is_closed and not self._main.done():
                     log.exception("a task has tried to stop the module's event loop")
             with self._lock:  # `close` must not find the loop closed.
                 if self._is_closed:
                     break
         try:
+            self._main.cancel()
             with contextlib.suppress(BaseException):
                 self.loop.run_until_complete(asyncio.wait([self.loop.create_task(self._cancel_others())], timeout=_CLOSE_SECONDS))
             self.loop.close()
@@ -133,6 +138,10 @@ class LoopThread:
             with self._lock:
                 for waiter in self._waiters:
                     waiter.set()
+
+
+async def _wait_forever() -> None:
+    await asyncio.get_running_loop().create_future()
 
 
 async def cancellable(awaitable: Awaitable[Any], cancellation: Cancellation) -> Any:
