@@ -21,6 +21,7 @@ from mgrp_runtime.findings import Finding, Findings, FindingsSection
 from mgrp_runtime.jobs import Job, JobStep, get_job, job, list_jobs, start_job
 from mgrp_runtime.listening import listen
 from mgrp_runtime.metrics import Counter, Gauge, Histogram
+from mgrp_runtime.mounts import mount
 from mgrp_runtime.pg_fields import PgStats
 from mgrp_runtime.pg_statistics import pg_stats
 from mgrp_runtime.placement import PlacementLimit, PlacementModel, PlacementPg, PlacementPool, ShardMove, WhatIfResult, placement_model
@@ -44,7 +45,7 @@ __all__ = [
     "PreviewFailure", "PreviewOsd", "PreviewReason", "PreviewResult", "PreviewSpace", "PreviewState", "PreviewStep", "PreviewUsage",
     "placement_model",
     "PgStats", "pg_stats",
-    "call_route", "command_caller", "cron", "every", "listen", "now", "parse_duration", "read_only", "route", "send_line",
+    "call_route", "command_caller", "cron", "every", "listen", "mount", "now", "parse_duration", "read_only", "route", "send_line",
     "Job", "JobStep", "get_job", "job", "list_jobs", "start_job",
     "Transaction", "transaction",
 ]

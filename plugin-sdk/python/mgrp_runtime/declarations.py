@@ -54,6 +54,7 @@ class Declarations:
             "schedules": self.handlers.declarations("schedule"),
             "jobs": self.handlers.declarations("job"),
             "routes": self.handlers.declarations("route"),
+            **({"mounts": mounts} if (mounts := self.handlers.declarations("mount")) else {}),
             "metrics": list(metrics),
             "can_run": can_run,
             "can_run_reason": reason,

@@ -41,7 +41,7 @@ def finish(result: Any) -> Any:
     if error is None:
         return value
     try:
-        raise _explain_cancellation(error, cancellation) if was_cancelled else error
+        raise explain_cancellation(error, cancellation) if was_cancelled else error
     finally:
         del error  # Its traceback refers to this frame.
 
@@ -90,10 +90,17 @@ def is_async(function: Any) -> bool:
 
 
 def construct(cls: type, create: Callable[[], Any]) -> Any:
+    """`create_for_loop` for a module that has async code. Any other needs no loop."""
+    needs_loop = sys.version_info < (3, 10) and "asyncio" in sys.modules and any(
+        is_async(member) for base in cls.__mro__ for member in vars(base).values())
+    return create_for_loop(create) if needs_loop else create()
+
+
+def create_for_loop(create: Callable[[], Any]) -> Any:
     """In Python 3.9, an `asyncio.Event` or `Lock` belongs to the loop of the thread that creates it."""
-    asyncio = sys.modules.get("asyncio") if sys.version_info < (3, 10) else None
-    if asyncio is None or not any(is_async(member) for base in cls.__mro__ for member in vars(base).values()):
+    if sys.version_info >= (3, 10):
         return create()
+    import asyncio
     asyncio.set_event_loop(current().loop)
     try:
         return create()
@@ -101,7 +108,7 @@ def construct(cls: type, create: Callable[[], Any]) -> Any:
         asyncio.set_event_loop(None)
 
 
-def _explain_cancellation(error: BaseException, cancellation: Cancellation | None) -> Cancelled:
+def explain_cancellation(error: BaseException, cancellation: Cancellation | None) -> Cancelled:
     if cancellation is None or not cancellation.has_expired():
         return Cancelled("the handler was cancelled, so its work may be incomplete", errno=-errno.ECANCELED)
     import traceback

@@ -83,6 +83,14 @@ def for_task() -> Context:
     return context
 
 
+def for_request(kind: str, within: Sequence[int]) -> Context:
+    """A new context for a request of the host that no thread waits for."""
+    context = Context()
+    context.run(_trigger.set, {"trigger": kind})
+    context.run(_flow.set, Flow(within, is_request=True))
+    return context
+
+
 def with_transactions(params: dict[str, Any]) -> dict[str, Any]:
     """Adds the transactions that wait for a call, so that the host can find a deadlock."""
     flow = here()

@@ -1,4 +1,4 @@
-"""Finds the schedules, jobs and routes of a module class. Their decorators mark the methods, so there is no global registry."""
+"""Finds the schedules, jobs, routes and mounts of a module class. Their decorators mark the methods, so there is no global registry."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _MARK = "__mgrp_handlers__"
 
 
 class Handler:
-    """One schedule, job or route. `key` identifies it among those of its `kind`, which is the name of the host's request."""
+    """One schedule, job, route or mount. `key` identifies it among those of its `kind`."""
 
     kind = ""
     concurrency = 1

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from .streamed_bodies import AsyncItems, StreamedBody
     from .streams import IncomingStream, OutgoingStream
 
-_MAX_STREAMS = 1024  # More than the host's limit of open streams, because a handler can outlive its stream.
+MAX_STREAMS = 1024  # More than the host's limit of open streams, because a handler can outlive its stream.
 _MAX_MESSAGE_LENGTH = 16 * 1024
 _MAX_TRACEBACK_LENGTH = 128 * 1024
 _NOT_STARTED = b'{"status":503,"not_started":true}'
@@ -44,7 +44,7 @@ class RouteCall:
         self.number = number
         self.handler = Cancellation(deadline_ms)
         self.is_streaming = is_streaming
-        self._incoming = incoming
+        self._incoming = self._body = incoming
         self.stream = None if incoming is None else incoming.buffered()
         self._events: list[threading.Event] = []
         if incoming is not None:
@@ -57,6 +57,11 @@ class RouteCall:
         if self.is_cancelled:
             event.set()
         return event
+
+    async def read_part(self) -> bytes:
+        """The next part of a body that is a stream. It is empty at the end."""
+        assert self._body is not None
+        return await self._body.read_part()
 
     def cancel(self) -> None:
         self.is_cancelled = True
@@ -75,6 +80,15 @@ class RouteCall:
             incoming.on_abort = lambda: None
 
 
+def abort_stream(stream: OutgoingStream, error: BaseException) -> None:
+    if isinstance(error, StreamError):
+        stream.abort(str(error))
+        return
+    trace = trimmed_traceback(error)[:_MAX_TRACEBACK_LENGTH]
+    if not stream.abort(describe(error)[:_MAX_MESSAGE_LENGTH], traceback=trace):
+        log.error("the body of a route's response failed after it was cancelled:\n%s", trace)
+
+
 class RouteRequests:
     """`turn` runs the module's commands and ordinary handlers. Streams and the handlers of `streaming` routes get their own threads.
 
@@ -83,22 +97,26 @@ class RouteRequests:
 
     def __init__(self, connection: Connection, turn: Workers, handle: Callable[[str, Any], dict[str, Any]],
                  fail: Callable[[int, BaseException], None], flush_metrics: Callable[[], None]):
-        self._connection = connection
+        self.connection = connection
         self._turn = turn
         self._handle = handle
-        self._fail = fail
-        self._flush_metrics = flush_metrics
+        self.fail = fail
+        self.flush_metrics = flush_metrics
         self._calls: dict[int, RouteCall] = {}
-        self._places = threading.BoundedSemaphore(_MAX_STREAMS)
+        self._places = threading.BoundedSemaphore(MAX_STREAMS)
 
     def start(self, number: int, params: dict[str, Any], streaming: Collection[str]) -> None:
         key = "%s %s" % (params["method"], params["route"])
         latest_start = time.monotonic() + params.get("start_within_ms", float("inf")) / 1000
-        call = RouteCall(number, params.pop("stream", None), key in streaming, params.get("deadline_ms"))
-        params["call"] = self._calls[number] = call
+        call = params["call"] = self.accept(number, params, key in streaming)
         submit = self._start_thread if call.is_streaming else self._turn.submit
         if not submit(lambda: self._run(call, key, params, latest_start)):
-            self._refuse(call)
+            self.refuse(call)
+
+    def accept(self, number: int, params: dict[str, Any], is_streaming: bool) -> RouteCall:
+        """The host can cancel the call until `finish`."""
+        call = self._calls[number] = RouteCall(number, params.pop("stream", None), is_streaming, params.get("deadline_ms"))
+        return call
 
     def cancel(self, number: int) -> None:
         if (call := self._calls.get(number)) is not None:
@@ -113,24 +131,24 @@ class RouteRequests:
     def _run(self, call: RouteCall, key: str, params: dict[str, Any], latest_start: float) -> None:
         try:
             if time.monotonic() > latest_start:  # Its client may have left or timed out, which only the host knows.
-                self._connection.answer(call.number, _NOT_STARTED)
+                self.connection.answer(call.number, _NOT_STARTED)
             elif call.is_wanted:
                 try:
                     result = self._handle(key, params)
                 finally:
-                    self._flush_metrics()
+                    self.flush_metrics()
                 if "stream" in result:
                     self._start_stream(call, result.pop("stream"), result, params.get("within") or ())
                     return
                 if call.is_wanted and "body" in result:
                     body = result.pop("body")
-                    self._connection.answer_with_body(call.number, result, body)
+                    self.connection.answer_with_body(call.number, result, body)
                 elif call.is_wanted:
-                    self._connection.answer(call.number, encode_objects(result))
+                    self.connection.answer(call.number, encode_objects(result))
         except BaseException as error:
             if call.is_wanted:
-                self._fail(call.number, error)
-        self._finish(call)
+                self.fail(call.number, error)
+        self.finish(call)
 
     def _start_stream(self, call: RouteCall, body: StreamedBody | AsyncItems, result: dict[str, Any], within: Sequence[int]) -> None:
         from .streamed_bodies import AsyncItems
@@ -140,7 +158,7 @@ class RouteRequests:
             self._send_stream(call, body, result)
         elif not self._start_thread(functools.partial(self._send_stream, call, body, result)):
             body.close()
-            self._refuse(call)
+            self.refuse(call)
 
     def _start_task(self, call: RouteCall, body: AsyncItems, result: dict[str, Any], within: Sequence[int]) -> None:
         loop = event_loop.current()
@@ -150,10 +168,10 @@ class RouteRequests:
             loop.start(lambda: self._send_async_stream(call, body, result), context, self._places.release)
         else:
             event_loop.finish(body.close())
-            self._refuse(call)
+            self.refuse(call)
 
     def _send_stream(self, call: RouteCall, body: StreamedBody, result: dict[str, Any]) -> None:
-        if (stream := self._open_stream(call, result)) is not None:
+        if (stream := self.open_stream(call, result)) is not None:
             with self._writing(stream):
                 body.write_to(stream, stream.wait_for_reader())
                 body.close()
@@ -165,7 +183,7 @@ class RouteRequests:
 
         from .loop_thread import cancellable
         call.producer = producer = Cancellation()
-        if (stream := self._open_stream(call, result)) is not None:
+        if (stream := self.open_stream(call, result)) is not None:
             with self._writing(stream):
                 try:
                     await cancellable(body.write_to(stream), producer)
@@ -176,14 +194,14 @@ class RouteRequests:
         with self._closing(call):
             await body.close()
 
-    def _open_stream(self, call: RouteCall, result: dict[str, Any]) -> OutgoingStream | None:
+    def open_stream(self, call: RouteCall, result: dict[str, Any]) -> OutgoingStream | None:
         try:
             if call.is_wanted:
                 head = b'{"jsonrpc":"2.0","id":%d,"result":%s}' % (call.number, encode(result))
-                call.outgoing = self._connection.streams.open(head, call.cancel)
+                call.outgoing = self.connection.streams.open(head, call.cancel)
         except Exception as error:
             with contextlib.suppress(HostError):
-                self._fail(call.number, error)
+                self.fail(call.number, error)
         if call.is_cancelled:
             call.cancel()
         return call.outgoing
@@ -193,20 +211,16 @@ class RouteRequests:
         """Ends the stream, or aborts it if its body fails."""
         try:
             yield
-            self._flush_metrics()
-        except StreamError as error:
-            stream.abort(str(error))
+            self.flush_metrics()
         except BaseException as error:
-            trace = trimmed_traceback(error)[:_MAX_TRACEBACK_LENGTH]
-            if not stream.abort(describe(error)[:_MAX_MESSAGE_LENGTH], traceback=trace):
-                log.error("the body of a route's response failed after it was cancelled:\n%s", trace)
+            abort_stream(stream, error)
         else:
             stream.end()
 
     @contextlib.contextmanager
     def _closing(self, call: RouteCall) -> Iterator[None]:
         call.cancel()
-        self._finish(call)
+        self.finish(call)
         try:
             yield
         except Exception:
@@ -229,10 +243,10 @@ class RouteRequests:
             return False
         return True
 
-    def _refuse(self, call: RouteCall) -> None:
-        self._connection.fail(call.number, "this runner has too many requests in progress", data={"errno": -errno.EAGAIN})
-        self._finish(call)
+    def refuse(self, call: RouteCall, reason: str = "this runner has too many requests in progress") -> None:
+        self.connection.fail(call.number, reason, data={"errno": -errno.EAGAIN})
+        self.finish(call)
 
-    def _finish(self, call: RouteCall) -> None:
+    def finish(self, call: RouteCall) -> None:
         self._calls.pop(call.number, None)
         call.close_request()

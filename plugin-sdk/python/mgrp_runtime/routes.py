@@ -77,7 +77,7 @@ class Request:
         elif "stream" in vars(self):
             raise RuntimeError("request.stream may have buffered a part of the body; use either request.stream or request.chunks()")
         else:
-            while data := await self._call.stream.raw.read_part():
+            while data := await self._call.read_part():
                 yield data
 
     @functools.cached_property

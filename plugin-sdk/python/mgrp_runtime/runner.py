@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     import socket
     from typing import Any, Callable, Dict, NoReturn, Optional, Set
 
+    from .applications import Applications
     from .route_requests import RouteRequests
 
 # ceph-mgr runs a `remote` call on its caller's thread, so a slow one must not delay another.
@@ -67,6 +68,7 @@ class Runner:
         self._completions = Workers("mgr.complete")
         self._open: "Dict[int, Cancellation]" = {}
         self._routes: "Optional[RouteRequests]" = None
+        self._applications: "Optional[Applications]" = None
         self._streaming_routes: "Set[str]" = set()
         self._requests: "Dict[str, Callable[[int, Any], None]]" = {
             "ping": self._on_ping,
@@ -102,6 +104,8 @@ class Runner:
         self._open.clear()
         if self._routes is not None:
             self._routes.close()
+        if self._applications is not None:
+            self._applications.close()
         for part in (self._commands, self._notifies, self._remotes, self._completions, self._schedules, self._log):
             part.close()
         if self._host is not None:
@@ -295,6 +299,9 @@ class Runner:
         self._handlers = declared.handlers
         wire = declared.wire(can_run, reason, self._host.metrics.complete())
         self._streaming_routes = {"%(method)s %(path)s" % route for route in wire["routes"] if "max_body_bytes" in route}
+        if "mounts" in wire and self._module is not None and not params.get("standby"):
+            from .applications import Applications
+            self._applications = Applications(self._route_requests(), self._module, self._handlers)
         self._host.own_commands = [command["cmd"].partition("=")[0].rpartition(" ")[0] if "=" in command["cmd"] else command["cmd"]
                                    for command in wire["commands"]]
         scope.current().lost_commands = None
@@ -322,6 +329,8 @@ class Runner:
             idle_memory.trim_later()  # Their imports and connections leave much freed memory behind.
         if self._serves:
             self._serving.start(self._module, self._host.module, self._on_serve_ended)
+        if self._applications is not None:
+            self._applications.start(self._on_serve_ended)
         self.connection.answer(number, b"{}")
 
     def _on_serve_ended(self, e: "Optional[BaseException]") -> None:
@@ -366,10 +375,16 @@ class Runner:
         self._work(self._schedules.workers("%s %s" % (kind, name), self._handlers.concurrency(kind, name)), number, job)
 
     def _on_route(self, number: int, params: "Any") -> None:
+        if self._applications is not None and "mount" in params:
+            self._applications.handle(number, params)
+        else:
+            self._route_requests().start(number, params, self._streaming_routes)
+
+    def _route_requests(self) -> "RouteRequests":
         if self._routes is None:
             from .route_requests import RouteRequests
             self._routes = RouteRequests(self.connection, self._commands, self._handle_route, self._fail, self._flush_metrics)
-        self._routes.start(number, params, self._streaming_routes)
+        return self._routes
 
     def _handle_route(self, key: str, params: "Any") -> "Any":
         here = flow.Flow(params.get("within") or (), None, True, params["call"].handler)
@@ -429,6 +444,8 @@ class Runner:
         self._schedules.cancel_all()
         # A generator that returns because of the module's `shutdown` would otherwise end its stream as if that were complete.
         self.connection.close_streams("the module is shutting down")
+        if self._applications is not None:
+            self._applications.stop(end)
         has_stopped = self._serving.shut_down(self._module, params.get("reason") or "exit", end)
         state: "bytes | ProtocolFailure" = b"{}"
         if params.get("export_state"):  # Only now has serve stopped changing the state, and no exit handler has closed anything yet.
