@@ -1,4 +1,4 @@
-"""The steps that use programs of conda-forge: other versions of Python, Node.js and the system's libraries, and actionlint."""
+"""The steps that use conda-forge: other versions of Python, Node.js and the system's libraries, actionlint and web frameworks."""
 from pathlib import Path
 from typing import Sequence, Union
 
@@ -19,6 +19,7 @@ def rows(context: Context, unpack: Step) -> list[Step]:
         Step('matrix/build', build, 10, ['matrix/build', 'node'], uses=Uses.BUILD),
         # Without ShellCheck, actionlint would silently leave out the workflows' scripts.
         Step('workflows', ['env', conda_prefix('workflows') / 'bin/actionlint'], 5, ['workflows', 'shellcheck']),
+        Step('python-frameworks', ['.ci/suite', 'python', 'tests/assets/applications'], 10, ['python-frameworks'], [unpack]),
     ]
 
 

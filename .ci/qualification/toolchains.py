@@ -9,4 +9,9 @@ MATRIX = {
     # The default of Enterprise Linux 9, which is too old for mgrp.
     'matrix/build': {'nodejs': '16'},
 }
-ENVIRONMENTS = {**MATRIX, 'workflows': {'actionlint': '1.7.12'}}
+# The libraries and usual servers of tests/assets/applications. Their extensions must fit the Python of Debian 12, which runs the modules.
+PYTHON_FRAMEWORKS = {
+    'python': '3.11', 'fastapi-core': '0.136', 'python-multipart': '0.0.32', 'flask': '3.1',
+    'uvicorn': '0.54', 'uvloop': '0.22', 'httptools': '0.7', 'gunicorn': '25',
+}
+ENVIRONMENTS = {**MATRIX, 'workflows': {'actionlint': '1.7.12'}, 'python-frameworks': PYTHON_FRAMEWORKS}
