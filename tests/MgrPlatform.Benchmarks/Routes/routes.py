@@ -30,7 +30,8 @@ HERE = Path(__file__).resolve().parent
 KEYS = 8
 STREAM_BYTES = 1 << 30
 # The method, the path, the body, and the number of requests in a round.
-REQUESTS = {
+Request = tuple[str, str, str, int]
+REQUESTS: dict[str, Request] = {
     "get": ("GET", "/items/7", "", 8000),
     "post": ("POST", "/items", '{"name": "7", "size": 1024}', 8000),
     "file": ("GET", "/file", "", 400),
@@ -57,9 +58,9 @@ def measure(server: Server, send: Callable[[], None], count: int) -> dict[str, f
     return {name: (cpu_seconds(pid) - before[name]) * 1e6 / count for name, pid in server.pids.items()}
 
 
-def compare(title: str, servers: list[Server], request: str, keys: list[str], arguments: argparse.Namespace) -> None:
-    """Prints the median round of each server. The last one is the baseline."""
-    method, path, body, count = REQUESTS[request]
+def find_costs(servers: list[Server], request: Request, keys: list[str], arguments: argparse.Namespace) -> list[dict[str, float]]:
+    """The median round of each server."""
+    method, path, body, count = request
     with ExitStack() as stack:
         def connect(server: Server) -> Callable[[], None]:
             if path == "/stream":
@@ -70,16 +71,23 @@ def compare(title: str, servers: list[Server], request: str, keys: list[str], ar
         senders = [connect(server) for server in servers]
         warm_up = arguments.warm_up if count > 1 else 1
         rounds = [[measure(*pair, count) for pair in zip(servers, senders)] for _ in range(warm_up + arguments.rounds)][warm_up:]
-    module, yarp, kestrel = (sorted(costs, key=lambda cost: sum(cost.values()))[len(costs) // 2] for costs in zip(*rounds))
-    parts = " + ".join(f"{name} {value:.0f}" for name, value in module.items())
+    return [sorted(costs, key=lambda cost: sum(cost.values()))[len(costs) // 2] for costs in zip(*rounds)]
+
+
+def list_parts(cost: dict[str, float]) -> str:
+    return " + ".join(f"{name} {value:.0f}" for name, value in cost.items()) + " µs"
+
+
+def compare(title: str, servers: list[Server], request: str, keys: list[str], arguments: argparse.Namespace) -> None:
+    module, yarp, kestrel = find_costs(servers, REQUESTS[request], keys, arguments)
     base = sum(kestrel.values())
-    print(f"{title:<20} ratio {sum(module.values()) / base:.2f}, YARP {sum(yarp.values()) / base:.2f}; {parts} µs; Kestrel {base:.0f} µs",
-          flush=True)
+    ratios = f"ratio {sum(module.values()) / base:.2f}, YARP {sum(yarp.values()) / base:.2f}"
+    print(f"{title:<20} {ratios}; {list_parts(module)}; Kestrel {base:.0f} µs", flush=True)
 
 
 @contextmanager
-def run_peers() -> Iterator[list[Server]]:
-    """YARP in front of Kestrel, and Kestrel alone."""
+def build_peers() -> Iterator[Callable[..., tuple[int, list[str]]]]:
+    """Yields a function that starts Kestrel, or YARP in front of a URL. That returns a process ID, and the URLs with and without TLS."""
     # Outside the repository, its build settings do not apply.
     with tempfile.TemporaryDirectory() as folder, ExitStack() as stack:
         def start(*backend: str) -> tuple[int, list[str]]:
@@ -91,6 +99,13 @@ def run_peers() -> Iterator[list[Server]]:
 
         shutil.copytree(HERE.parent / "modules/kestrel", folder, dirs_exist_ok=True)
         subprocess.run(["dotnet", "build", "--disable-build-servers", "-v", "q", "-o", "out"], cwd=folder, check=True, timeout=600)
+        yield start
+
+
+@contextmanager
+def run_peers() -> Iterator[list[Server]]:
+    """YARP in front of Kestrel, and Kestrel alone."""
+    with build_peers() as start:
         kestrel, (url, plain_url) = start()
         yarp, (proxy_url, _) = start(plain_url)
         yield [Server(proxy_url, {"yarp": yarp, "kestrel": kestrel}), Server(url, {"kestrel": kestrel})]
@@ -120,13 +135,17 @@ def install(hosts: Hosts, language: str, rest_url: str) -> Server:
     return Server(f"{rest_url}/api/v2/module/{name}/routes", {**pids, "manager": hosts.daemons.pids()[hosts.active()]})
 
 
+def add_load_options(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--connections", type=int, default=32, help="(default: 32)")
+    parser.add_argument("--rounds", type=int, default=5, help="(default: 5)")
+    parser.add_argument("--warm-up", type=int, default=5, help="rounds that do not count; streams get one (default: 5)")
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("requests", nargs="+", choices=REQUESTS, help="a small GET, a small POST, a reply of 1 MiB, or a stream of 1 GiB")
     parser.add_argument("--languages", nargs="+", choices=packages.ENTRIES, default=list(packages.ENTRIES))
-    parser.add_argument("--connections", type=int, default=32, help="(default: 32)")
-    parser.add_argument("--rounds", type=int, default=5, help="(default: 5)")
-    parser.add_argument("--warm-up", type=int, default=5, help="rounds that do not count; streams get one (default: 5)")
+    add_load_options(parser)
     arguments = parser.parse_args()
     mgrp = Path(os.environ.get("MGRP", "")).resolve()
     if not mgrp.is_file() or not shutil.which("curl"):

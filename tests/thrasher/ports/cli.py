@@ -1,15 +1,13 @@
 """Reloads and upgrades modules that have a server, and checks that clients which do not retry lose no request."""
 
 import argparse
-import os
 from pathlib import Path
 from typing import Callable, Optional
 
 from .. import program
-from ..lifecycle import processes
-from ..lifecycle.clusters import DevCluster
+from ..lifecycle import session
 from ..lifecycle.commands import until_accepted
-from ..lifecycle.hosts import Hosts, Managers, Sidecar
+from ..lifecycle.hosts import Hosts
 from ..lifecycle.runner import log
 from ..waiting import Failure, poll
 from .client import Client
@@ -17,15 +15,11 @@ from .server import BUNDLED, NAMES, Server
 
 
 def _parse_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="reloads", description=__doc__)
-    parser.add_argument("--host", choices=["manager", "sidecar"], default="manager", help="what runs the modules (default: manager)")
+    parser = session.create_parser("reloads", __doc__)
     parser.add_argument("--count", type=int, default=50, help="the number of reloads, and of upgrades, for each module (default: 50)")
     parser.add_argument("--modules", nargs="+", choices=NAMES, default=NAMES, help="test only these modules")
     parser.add_argument("--released", type=Path, metavar="DIR", help="also switch to the bundled modules of this installation of 0.7.0")
-    arguments = parser.parse_args()
-    arguments.mgrp = Path(os.environ.get("MGRP", "")).resolve()
-    if not arguments.mgrp.is_file():
-        parser.error("set MGRP to the mgrp executable")
+    arguments = session.parse(parser)
     if arguments.count < 1:
         parser.error("--count must be at least 1")
     return arguments
@@ -88,35 +82,19 @@ def _check_gaps(server: Server, hosts: Hosts, released: Optional[Path]) -> None:
 
 def _run(hosts: Hosts, arguments: argparse.Namespace) -> None:
     failures = 0
-    try:
-        for name in hosts.names:
-            hosts.start(name)
-        for module in arguments.modules:
-            until_accepted(hosts.modules)
-            server = Server(module, hosts)
-            failures += _count_failures(server, hosts, arguments.count)
-            _check_gaps(server, hosts, arguments.released)
-    finally:
-        hosts.daemons.close()
-        processes.kill_modules()
+    for name in hosts.names:
+        hosts.start(name)
+    for module in arguments.modules:
+        until_accepted(hosts.modules)
+        server = Server(module, hosts)
+        failures += _count_failures(server, hosts, arguments.count)
+        _check_gaps(server, hosts, arguments.released)
     if failures:
         raise Failure(f"{failures} requests have failed")
 
 
 def main() -> int:
-    arguments = _parse_arguments()
-    processes.adopt_orphans()
-    os.umask(0o022)
-    is_sidecar = arguments.host == "sidecar"
-    cluster = DevCluster(arguments.mgrp, keeps_manager=is_sidecar)
-    try:
-        with cluster:
-            _run(Sidecar(cluster, arguments.mgrp) if is_sidecar else Managers(cluster, arguments.mgrp), arguments)
-    except Failure as failure:
-        log(f"FAILED: {failure}; the logs are in {cluster.saved_logs}")
-        return 1
-    log("passed")
-    return 0
+    return session.run(_parse_arguments(), _run)
 
 
 if __name__ == "__main__":

@@ -7,10 +7,19 @@ import time
 from collections import Counter
 from contextlib import closing
 from typing import Optional
-from urllib.parse import urlsplit
+from urllib.parse import SplitResult, urlsplit
 
 _TIMEOUT = 60
 _PAUSE = 0.02
+
+
+def create_connection(url: SplitResult) -> http.client.HTTPConnection:
+    if url.scheme == "http":
+        return http.client.HTTPConnection(url.netloc, timeout=_TIMEOUT)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
+    return http.client.HTTPSConnection(url.netloc, timeout=_TIMEOUT, context=context)
 
 
 class Client:
@@ -33,7 +42,7 @@ class Client:
         self._thread.join()
 
     def _run(self) -> None:
-        with closing(self._create_connection()) as connection:
+        with closing(create_connection(self._url)) as connection:
             while not self._stopping.wait(_PAUSE):
                 started = time.monotonic()
                 try:
@@ -52,11 +61,3 @@ class Client:
         self.responses += 1
         if not self.keeps_alive:
             connection.close()
-
-    def _create_connection(self) -> http.client.HTTPConnection:
-        if self._url.scheme == "http":
-            return http.client.HTTPConnection(self._url.netloc, timeout=_TIMEOUT)
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.check_hostname = False
-        context.verify_mode = ssl.CERT_NONE
-        return http.client.HTTPSConnection(self._url.netloc, timeout=_TIMEOUT, context=context)

@@ -2,6 +2,7 @@
 
 import shutil
 import subprocess
+import tempfile
 from pathlib import Path
 
 from ..admin import Refused
@@ -23,13 +24,12 @@ class Site:
         self.host = hosts.names[0]
         self._port = free_port()
         hosts.start(self.host)
-        packages = [self._pack(module) for module in modules]
         until_accepted(hosts.modules)
+        packages = [self._prepare(module) for module in modules]
         hosts.set_option("rest", "server_addr", "127.0.0.1")
         hosts.set_option("rest", "server_port", self._port)
         hosts.enable("rest")
-        for module, package in zip(modules, packages):
-            hosts.set_option(module, "folder", folder)
+        for package in packages:
             until_accepted(lambda: hosts.upload("module install", package, grant=True))
         self.await_running()
         self._root = until_accepted(lambda: find_url(hosts, "rest", self._port))
@@ -65,10 +65,14 @@ class Site:
         if not poll(lambda: not previous.exists(), TIMEOUT, interval=0.05):
             raise Failure(f"the previous run of {module} has not exited")
 
-    def _pack(self, module: str) -> bytes:
+    def _prepare(self, module: str) -> bytes:
+        """Sets the module's options, and returns its package."""
+        self.hosts.set_option(module, "folder", self.folder)
         # Outside the repository, its build settings do not apply.
-        work = self.hosts.cluster.folder / "build" / module
-        shutil.copytree(SOURCES / module, work / module)
-        command = [str(self.hosts.mgrp), "module", "pack", module, "--no-check"]
-        subprocess.run(command, cwd=work, check=True, stdout=subprocess.DEVNULL, timeout=600)
-        return next(work.glob("*.mgrp")).read_bytes()
+        return self._pack_folder(shutil.copytree(SOURCES / module, self.hosts.cluster.folder / "build" / module))
+
+    def _pack_folder(self, folder: Path) -> bytes:
+        with tempfile.TemporaryDirectory() as work:
+            command = [str(self.hosts.mgrp), "module", "pack", str(folder), "--no-check"]
+            subprocess.run(command, cwd=work, check=True, stdout=subprocess.DEVNULL, timeout=600)
+            return next(Path(work).glob("*.mgrp")).read_bytes()

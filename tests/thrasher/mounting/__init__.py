@@ -1,0 +1,1 @@
+"""Applications of web frameworks in modules, compared with their usual servers. See README.md."""
