@@ -53,7 +53,9 @@ public sealed class MountTests : IAsyncLifetime
     [Fact]
     public async Task An_application_gets_the_query_and_the_body_as_they_were_sent()
     {
-        var seen = Seen(await CallAsync("POST", "/app/x?b=%20+&a&b=2#", body: [0xE9], header: ("content-type", "text/plain; charset=latin1")));
+        var type = ("content-type", "text/plain; charset=latin1");
+
+        var seen = Seen(await CallAsync("POST", "/app/x?b=%20+&a&b=2#", body: [0xE9], header: type));
 
         Assert.Equal($$"""{"scheme":"https","base":"{{Root}}/app","path":"/x","query":"b=%20+&a&b=2%23"}""", Plain(seen["mount"]));
         Assert.Equal("""{"content-type":"text/plain; charset=latin1","content-length":"1","host":"mgr:8002"}""", Plain(seen["headers"]));

@@ -7,7 +7,7 @@ from typing import Callable, Optional
 from .. import program
 from ..lifecycle import session
 from ..lifecycle.commands import until_accepted
-from ..lifecycle.hosts import Hosts
+from ..lifecycle.hosts import Hosts, Managers
 from ..lifecycle.runner import log
 from ..waiting import Failure, poll
 from .client import Client

@@ -63,7 +63,8 @@ internal sealed class ForwardedRequest
                 static pair => pair.Values, static (pair, value) => $"{Uri.EscapeDataString(pair.Name)}={Uri.EscapeDataString(value)}"));
         }
 
-        if ((OptionalText(parameters, "origin") ?? "https://localhost").Split("://", 2) is not [("http" or "https") and var scheme, var host])
+        var origin = OptionalText(parameters, "origin") ?? "https://localhost";
+        if (origin.Split("://", 2) is not [("http" or "https") and var scheme, var host])
         {
             throw new ModuleCallException(-Errno.Invalid, "'origin' must have the form https://HOST:PORT");
         }

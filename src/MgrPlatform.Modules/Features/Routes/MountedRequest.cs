@@ -33,7 +33,7 @@ internal sealed partial class MountedRequest
         _query = Escape(request.QueryText, QueryCharacters);
     }
 
-    /// <summary>Frameworks can take a request's method from its query, a header or a form. A read has not the permission for that.</summary>
+    /// <summary>Frameworks can take a request's method from its query, a header or a form, after its permission was checked.</summary>
     /// <returns>The response for a GET request that could become a change, or null.</returns>
     public RouteReply? RefuseMethodOverride()
     {
