@@ -8,6 +8,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
 using MgrPlatform.PluginSdk.Hosting.Frames;
+using MgrPlatform.PluginSdk.Hosting.Mounts;
 using MgrPlatform.PluginSdk.Runner.Profiling;
 
 namespace MgrPlatform.PluginSdk.Runner;
@@ -201,6 +202,13 @@ internal sealed partial class RunnerProcess : IDisposable
 
         var cancellation = new CancellationTokenSource();
         _running[id] = cancellation;
+        if (MountTable.IsRequest(method, parameters))
+        {
+            // The mount itself switches to the thread pool before it runs the module's code. A second switch would double that cost.
+            _ = ReplyAsync(id, method, parameters, body, cancellation);
+            return;
+        }
+
         ThreadPool.QueueUserWorkItem(
             static request => _ = request.Runner.ReplyAsync(request.Id, request.Method, request.Parameters, request.Body, request.Cancel),
             (Runner: this, Id: id, Method: method, Parameters: parameters, Body: body, Cancel: cancellation),
@@ -213,14 +221,13 @@ internal sealed partial class RunnerProcess : IDisposable
         try
         {
             using var scope = EnterTypeScope();
-            var began = Stopwatch.GetTimestamp();
             var result = method switch
             {
                 "initialize" => await InitializeAsync(parameters, cancellation.Token).ConfigureAwait(false),
                 "command" => await InSlotAsync(method, parameters, bodies, cancellation.Token).ConfigureAwait(false),
 
-                // A route that takes a stream has no deadline, and needs no slot.
-                "route" when parameters.TryGetProperty("deadline_ms", out _) =>
+                // A route that takes a stream has no deadline, and needs no slot. The host limits the requests of a mount.
+                "route" when parameters.TryGetProperty("deadline_ms", out _) && !MountTable.IsRequest(method, parameters) =>
                     await InSlotAsync(method, parameters, bodies, cancellation.Token).ConfigureAwait(false),
                 "shutdown" => await ShutdownAsync(parameters, cancellation.Token).ConfigureAwait(false),
                 _ => await Instance().HandleAsync(method, parameters, bodies, cancellation.Token).ConfigureAwait(false),
@@ -231,7 +238,7 @@ internal sealed partial class RunnerProcess : IDisposable
             }
             else if (bodies?.Response is { } response)
             {
-                _connection.Reply(id, result, response, mayWait: Stopwatch.GetElapsedTime(began) < FastRoute);
+                _connection.Reply(id, result, response, mayWait: Stopwatch.GetElapsedTime(bodies.Began) < FastRoute);
             }
             else
             {

@@ -38,5 +38,8 @@ public static class ModuleServiceExtensions
         where T : class, new()
     {
         public string Name => Options.DefaultName;
+
+        public override void Share(IServiceProvider module, IServiceCollection other) =>
+            other.AddSingleton(module.GetRequiredService<IOptionsFactory<T>>()).AddSingleton<IOptionsChangeTokenSource<T>>(this);
     }
 }

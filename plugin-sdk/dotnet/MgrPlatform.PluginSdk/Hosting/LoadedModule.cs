@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Hosting.Mounts;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk.Hosting;
@@ -25,23 +26,24 @@ internal sealed class LoadedModule
     private volatile string? _invalidOption;
     private volatile bool _isStarted;
 
-    public LoadedModule(MgrModule module, ModuleHost host, ModuleServices? services, ILogger log, IHostChannel channel)
+    public LoadedModule(MgrModule module, ModuleHost host, ModuleServices? services, LogBatch log, IHostChannel channel)
     {
         var type = module.GetType();
         Host = host;
         _services = services;
-        _log = log;
+        _log = log.Logger(host.Identity.Module);
         _channel = channel;
         _apply = new CoalescedWork(TakeOptionsAsync);
         _tell = new CoalescedWork(TellAsync);
         Module = module;
-        Module.Attach(host, log);
+        Module.Attach(host, _log);
         var errors = new DeclarationErrors();
         _commands = new CommandTable(type, errors);
         _options = new OptionTable([Module, .. services?.OptionsSources.Select(static source => source.Prototype) ?? []], errors);
         _schedules = new ScheduleTable(type, _options, errors);
         _jobs = new JobTable(type, errors);
         _routes = new RouteTable(type, services, errors);
+        Mounts = new MountTable(new MountOwner(module, services, log), errors);
         errors.ThrowIfAny();
         HasServe = Overrides("ServeAsync", typeof(CancellationToken));
         _invalidOption = _options.Apply(Host.Options);
@@ -50,6 +52,8 @@ internal sealed class LoadedModule
     public MgrModule Module { get; }
 
     public ModuleHost Host { get; }
+
+    public MountTable Mounts { get; }
 
     public bool HasServe { get; }
 
@@ -81,7 +85,7 @@ internal sealed class LoadedModule
             ["notify_types"] = new JsonArray([.. NotifyTypes().Select(static type => (JsonNode)type)]),
             ["can_run"] = reason is null,
             ["can_run_reason"] = reason ?? "",
-            ["serve"] = HasServe,
+            ["serve"] = HasServe || !Mounts.IsEmpty,
             ["exports_state"] = Overrides("ExportStateAsync", typeof(CancellationToken)),
             ["imports_state"] = Overrides("ImportStateAsync", typeof(JsonNode), typeof(CancellationToken)),
             ["migrates_store"] = OverridesMigrateStore(),
@@ -89,6 +93,11 @@ internal sealed class LoadedModule
         if (_commands.ReadOnlyMethods.Count > 0)
         {
             declarations["read_only_methods"] = new JsonArray([.. _commands.ReadOnlyMethods.Select(static name => (JsonNode)name)]);
+        }
+
+        if (!Mounts.IsEmpty)
+        {
+            declarations["mounts"] = Mounts.Declarations();
         }
 
         AddMistakes(declarations);
@@ -169,7 +178,10 @@ internal sealed class LoadedModule
     public async Task<JsonObject> HandleRouteAsync(JsonElement parameters, Frames.RouteBodies bodies, CancellationToken cancellationToken)
     {
         await WaitForOptionsAsync(cancellationToken).ConfigureAwait(false);
-        return await _routes.HandleAsync(Module, parameters, bodies, cancellationToken).ConfigureAwait(false);
+        var handling = MountTable.IsRequest("route", parameters)
+            ? Mounts.HandleAsync(parameters, bodies, cancellationToken)
+            : _routes.HandleAsync(Module, parameters, bodies, cancellationToken);
+        return await handling.ConfigureAwait(false);
     }
 
     public async ValueTask<JsonNode?> AnswerRemoteAsync(JsonElement parameters, CancellationToken cancellationToken)

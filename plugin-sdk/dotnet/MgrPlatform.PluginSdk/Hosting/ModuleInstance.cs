@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting.Frames;
 using MgrPlatform.PluginSdk.Hosting.Json;
+using MgrPlatform.PluginSdk.Hosting.Mounts;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk.Hosting;
@@ -116,7 +117,8 @@ public sealed class ModuleInstance : IAsyncDisposable
                 _ => null,
             };
         }
-        catch (Exception error) when (method is "schedule" or "job" or "route" or "notify" && Failures.WithTrace(error) is { } traced)
+        catch (Exception error) when (method is "schedule" or "job" or "route" or "notify"
+            && !MountTable.IsRequest(method, parameters) && Failures.WithTrace(error) is { } traced)
         {
             throw traced;
         }
@@ -199,6 +201,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         if (Volatile.Read(ref _loaded) is { } loaded)
         {
             loaded.Host.Sockets.CloseAll();
+            loaded.Mounts.ForceStop();
             Task rest = BackgroundWork(loaded).WaitAsync(RestLimit);
             await rest.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -240,7 +243,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         var host = new ModuleHost(_channel, identity, options, store, json, _time) { ReplyLimit = _replyLimit.ForBody };
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
         var module = Construct(host);
-        var loaded = new LoadedModule(module, host, _services, _log.Logger(identity.Module), _channel);
+        var loaded = new LoadedModule(module, host, _services, _log, _channel);
         _metrics = new MetricBatch(_channel, _log.Logger(identity.Module), parameters);
         var declarations = loaded.Declare(_metrics);
         lock (_gate)
@@ -329,7 +332,16 @@ public sealed class ModuleInstance : IAsyncDisposable
             _started = true;
             if (loaded.HasServe || _isStandby)
             {
-                _serve = Task.Run(() => ServeAsync(loaded), CancellationToken.None);
+                _serve = ServeAsync(() => loaded.Module.RunServeAsync(_isStandby, _stopping.Token));
+            }
+
+            if (_isStandby)
+            {
+                loaded.Mounts.Close();
+            }
+            else if (!loaded.Mounts.IsEmpty)
+            {
+                loaded.Mounts.Start(ServeAsync, _stopping.Token);
             }
         }
 
@@ -337,12 +349,12 @@ public sealed class ModuleInstance : IAsyncDisposable
         return [];
     }
 
-    private async Task ServeAsync(LoadedModule loaded)
+    private async Task ServeAsync(Func<Task> serve)
     {
         JsonObject? error = null;
         try
         {
-            await loaded.Module.RunServeAsync(_isStandby, _stopping.Token).ConfigureAwait(false);
+            await Task.Run(serve, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
         catch (Exception) when (_stopping.IsCancellationRequested)
         {
@@ -404,7 +416,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     {
         lock (_gate)
         {
-            return Task.WhenAll([_serve, loaded.ConfigChanges, .. _workRuns]);
+            return Task.WhenAll([_serve, loaded.Mounts.Ended, loaded.ConfigChanges, .. _workRuns]);
         }
     }
 
@@ -444,10 +456,12 @@ public sealed class ModuleInstance : IAsyncDisposable
 
         var milliseconds = Replies.Integer(parameters, "deadline_ms");
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(TimeSpan.FromMilliseconds(milliseconds > 0 ? milliseconds : 5000));
+        var timeout = TimeSpan.FromMilliseconds(milliseconds > 0 ? milliseconds : 5000);
+        deadline.CancelAfter(timeout);
         await _stopping.CancelAsync().ConfigureAwait(false);
         if (Volatile.Read(ref _loaded) is { } loaded)
         {
+            await loaded.Mounts.WaitForStopAsync(timeout / 2, deadline.Token).ConfigureAwait(false);
             await loaded.Module.RunShutdownAsync(Replies.Reason(parameters), deadline.Token).ConfigureAwait(false);
             await BackgroundWork(loaded).WaitAsync(deadline.Token).ConfigureAwait(false);
             if (Replies.Member(parameters, "export_state") is { ValueKind: JsonValueKind.True })

@@ -31,7 +31,7 @@ internal sealed class ModuleServices : IAsyncDisposable
             .AddSingleton(host.Time)
             .AddSingleton(log.Logger(host.Identity.Module))
             .AddLogging(logging => logging
-                .AddProvider(new LoggerProvider(log))
+                .AddProvider(new ModuleLoggerProvider(log))
                 .SetMinimumLevel(LogLevel.Trace) // The option log_level decides.
                 .AddFilter("System.Net.Http.HttpClient", LogLevel.Warning)); // It logs each URL, which can hold a token.
         type.GetMethod(ConfigureMethod, MethodCall.AllMethods & ~BindingFlags.Instance, [typeof(IServiceCollection)])
@@ -64,6 +64,9 @@ internal sealed class ModuleServices : IAsyncDisposable
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     public RequestServices BeginRequest() => new(_provider);
+
+    /// <summary>Lets the container of a mounted application follow the module's options.</summary>
+    public void ShareOptions(IServiceCollection services) => OptionsSources.ForEach(source => source.Share(_provider, services));
 
     /// <summary>Constructs the singletons that have a metric, because the host must know all metrics when the module loads.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -127,13 +130,4 @@ internal sealed class ModuleServices : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _provider.DisposeAsync();
-
-    private sealed class LoggerProvider(LogBatch log) : ILoggerProvider
-    {
-        public ILogger CreateLogger(string categoryName) => log.Logger(categoryName);
-
-        public void Dispose()
-        {
-        }
-    }
 }

@@ -17,7 +17,7 @@ internal sealed class SignatureCheck
     private static readonly Type[] Roles =
     [
         typeof(ModuleCommandAttribute), typeof(ModuleRouteAttribute), typeof(RemoteMethodAttribute), typeof(JobAttribute),
-        typeof(ScheduleAttribute),
+        typeof(ScheduleAttribute), typeof(ModuleMountAttribute),
     ];
 
     private readonly RouteTable _routes;
@@ -106,6 +106,7 @@ internal sealed class SignatureCheck
         return role.Name switch
         {
             _ when type == typeof(void) => null,
+            nameof(ModuleMountAttribute) => null,
             _ when type is { Namespace: "Microsoft.FSharp.Control", Name: "FSharpAsync`1" } =>
                 "returns an F# async, whose code never runs; use task instead",
             nameof(ScheduleAttribute) when method.IsDefined(typeof(IteratorStateMachineAttribute)) =>
