@@ -41,6 +41,8 @@ public sealed class FakeHostSetup
     /// <summary>State that the module imports before it starts, as after a reload.</summary>
     public JsonNode? State { get; set; }
 
+    public bool IsStandby { get; set; }
+
     public TimeProvider Time { get; set; } = TimeProvider.System;
 
     /// <summary>Runs after the module's own registrations.</summary>

@@ -120,9 +120,16 @@ public sealed class FakeModuleHost<TModule> : IAsyncDisposable
         var request = RouteJson.Of(call);
         request["route"] = route;
         request["params"] = values;
+        return await SendRouteAsync(request, body, default);
+    }
+
+    /// <summary>Sends <c>route</c> with these parameters.</summary>
+    internal async Task<(JsonObject Result, MessageBody? Body)> SendRouteAsync(
+        JsonObject request, MessageBody body, CancellationToken cancellationToken)
+    {
         var bodies = new RouteBodies(body);
-        var result = await _instance.HandleAsync("route", JsonElement.Parse(request.ToJsonString()), bodies, default)
-            .AsTask().WaitAsync(Limit);
+        var result = await _instance.HandleAsync("route", JsonElement.Parse(request.ToJsonString()), bodies, cancellationToken)
+            .AsTask().WaitAsync(Limit, CancellationToken.None);
         return (result!, bodies.Response);
     }
 
@@ -204,6 +211,7 @@ public sealed class FakeModuleHost<TModule> : IAsyncDisposable
             ["options"] = JsonSerializer.SerializeToNode(_setup.Options),
             ["store"] = JsonSerializer.SerializeToNode(_setup.Store),
             ["stored_json"] = _setup.StoredForm,
+            ["standby"] = _setup.IsStandby,
         };
         Declarations = await CallAsync("initialize", parameters, default);
         if (_setup.State is { } state)

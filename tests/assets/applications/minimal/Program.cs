@@ -1,0 +1,1 @@
+Application.Build(WebApplication.CreateBuilder(args)).Run();
