@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Generates the types of the three SDKs and the host from documents.schema.json and protocol.schema.json.
+"""Generates the types of the three SDKs and the host from the schemas that README.md describes.
 
 With --check, it changes nothing and fails if a generated file is out of date.
 """
@@ -17,6 +17,8 @@ import protocol_dotnet
 import protocol_host
 import protocol_javascript
 import protocol_python
+import reply_dotnet
+import reply_rest
 from spelling import CSHARP, DOTNET, PYTHON, SDK, TYPESCRIPT, Field, csharp_summary, public_api_spelling, referenced, unshipped
 
 NAMESPACE = "MgrPlatform.PluginSdk.Documents"
@@ -180,6 +182,8 @@ def generate() -> Dict[Path, str]:
         **protocol_host.generate(),
         **protocol_javascript.generate(),
         **protocol_python.generate(),
+        **reply_dotnet.generate(),
+        **reply_rest.generate(),
     }
     for record in records:
         files[DOTNET / f"Documents/Generated/{csharp_name(record)}.cs"] = csharp_file(record)

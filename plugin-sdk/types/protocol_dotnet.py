@@ -23,8 +23,8 @@ def block(header: str, body: Iterable[str], end: str = "") -> List[str]:
     return [header, "{", *indent(body), "}" + end]
 
 
-def source_file(usings: List[str], namespace: str, body: List[str]) -> List[str]:
-    return [f"// {NOTICE}", *(f"using {name};" for name in usings), "", f"namespace {namespace};", "", *body]
+def source_file(usings: List[str], namespace: str, body: List[str], notice: str = NOTICE) -> List[str]:
+    return [f"// {notice}", *(f"using {name};" for name in usings), "", f"namespace {namespace};", "", *body]
 
 
 def read(schema: Schema, source: str, depth: int = 1) -> str:

@@ -21,18 +21,26 @@ def write(schema: Schema, value: str, depth: int = 1) -> str:
     return f"json.WriteValue({value})"
 
 
-def result_file(record: Record) -> List[str]:
+def result_type(record: Record) -> List[str]:
     """Every property is required, so that the compiler finds the producers of a new member."""
     lines = []
     statements = []
+    if record.base:
+        lines += [*summary("The members that come first."), f"public required {record.base}Data {record.base} {{ get; init; }}", ""]
+        statements.append(f"{record.base}.WriteMembers(json);")
+    by_key = {member.key: member for member in record.members}
     for member in record.members:
         lines += [*summary(member.description), f"public required {HOST.of(member.declared)} {member.pascal} {{ get; init; }}", ""]
         pair = [f'json.WritePropertyName("{member.key}");', write(member.value, member.pascal) + ";"]
         is_omitted = is_nullable(member.declared) and not is_nullable(member.schema)
-        statements += block(f"if ({member.pascal} is not null)", pair) if is_omitted else pair
+        needed = by_key.get(member.schema.get("x-present-with", ""), member if is_omitted else None)
+        statements += block(f"if ({needed.pascal} is not null)", pair) if needed else pair
     lines += block("public void WriteMembers(Utf8JsonWriter json)", statements)
-    body = block(f"public sealed record {record.name}Data : IProtocolRecord", lines)
-    return source_file(["System.Text.Json"], "MgrPlatform.Contract", summary(record.description) + body)
+    return summary(record.description) + block(f"public sealed record {record.name}Data : IProtocolRecord", lines)
+
+
+def result_file(record: Record) -> List[str]:
+    return source_file(["System.Text.Json"], "MgrPlatform.Contract", result_type(record))
 
 
 def findings_member(member: Member) -> Tuple[str, str]:

@@ -45,6 +45,7 @@ class Record:
     kind: str
     description: str
     members: List[Member]
+    base: str = ""  # The record whose members come before its own.
 
     def in_group(self, group: str) -> List[Member]:
         return [member for member in self.members if member.group == group]

@@ -50,17 +50,21 @@ class Spelling:
     dictionary: str
     nullable: str
     record: str = "{}"
+    record_or_text: str = "{} | string"
 
     def of(self, schema: Schema) -> str:
         if is_nullable(schema):
             return self.nullable.format(self.of(without_null(schema)).rstrip("!"))
         if "$ref" in schema:
             return self.scalars.get(referenced(schema), self.record.format(referenced(schema)))
+        if schema.get("oneOf", [])[1:] == [{"type": "string"}]:
+            return self.record_or_text.format(self.of(schema["oneOf"][0]))
         kind = schema.get("type", "any")
         if kind == "array":
             return self.array.format(self.of(schema["items"]))
         if kind == "object":
-            return self.dictionary.format(self.of(schema["additionalProperties"]))
+            values = schema.get("additionalProperties")
+            return self.scalars["any"] if values is None else self.dictionary.format(self.of(values))
         return self.scalars.get(schema.get("format", ""), self.scalars[kind])
 
 
@@ -73,7 +77,7 @@ TYPESCRIPT = Spelling(
 CSHARP_NUMBERS = {"boolean": "bool", "number": "double", "integer": "long", "int32": "int", "uint64": "ulong"}
 CSHARP = Spelling(
     {**CSHARP_NUMBERS, "string": "string", "any": "JsonElement", "base64": "ReadOnlyMemory<byte>", "table": "ResultTable"},
-    "IReadOnlyList<{}>", "IReadOnlyDictionary<string, {}>", "{}?")
+    "IReadOnlyList<{}>", "IReadOnlyDictionary<string, {}>", "{}?", record_or_text="RecordOrText<{}>")
 
 
 def public_api_spelling(namespace: str) -> Spelling:

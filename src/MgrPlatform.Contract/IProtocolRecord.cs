@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace MgrPlatform.Contract;
 
-/// <summary>An object of the runner protocol that the host writes.</summary>
+/// <summary>An object that the host writes, in the runner protocol or in the reply to a command.</summary>
 public interface IProtocolRecord
 {
     void WriteMembers(Utf8JsonWriter json);

@@ -16,6 +16,22 @@ public static class ProtocolJson
     public static void WriteValue(this Utf8JsonWriter json, double? number) =>
         WriteOptional(json, number, static (writer, known) => writer.WriteNumberValue(known));
 
+    public static void WriteValue(this Utf8JsonWriter json, JsonElement? element) =>
+        WriteOptional(json, element, static (writer, known) => known.WriteTo(writer));
+
+    public static void WriteValue<T>(this Utf8JsonWriter json, RecordOrText<T>? either)
+        where T : class, IProtocolRecord
+    {
+        if (either is string text)
+        {
+            json.WriteStringValue(text);
+        }
+        else
+        {
+            json.WriteValue(either?.Value as T);
+        }
+    }
+
     public static void WriteValue(this Utf8JsonWriter json, IProtocolRecord? record)
     {
         if (record is null)
@@ -29,8 +45,14 @@ public static class ProtocolJson
         json.WriteEndObject();
     }
 
-    public static void WriteList<T>(this Utf8JsonWriter json, IEnumerable<T> items, Action<T> write)
+    public static void WriteList<T>(this Utf8JsonWriter json, IEnumerable<T>? items, Action<T> write)
     {
+        if (items is null)
+        {
+            json.WriteNullValue();
+            return;
+        }
+
         json.WriteStartArray();
         foreach (var item in items)
         {

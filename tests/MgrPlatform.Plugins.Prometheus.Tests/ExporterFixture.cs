@@ -47,8 +47,11 @@ internal sealed class ExporterFixture(FakeModuleHost<PrometheusModule> host) : I
             (setup.Options["server_addr"], setup.Options["server_port"]) = ("127.0.0.1", "0");
             setup.Servers = """[{"hostname": "node1", "services": [{"type": "mgr", "id": "x"}, {"type": "osd", "id": "0"}]}]""";
             setup.AnswerCommand = static (_, _) => CommandReply.Success("""
-                [{"name": "rest", "state": "running", "calls": 4, "latency_p99_ms": 250}, {"name": "idle", "state": "disabled"},
-                 {"name": "broken", "state": "failed"}]
+                [{"name": "rest", "state": "running", "cpu_seconds": 0, "rss_bytes": 0, "calls": 4, "failures": 0, "timeouts": 0,
+                  "latency_p50_ms": 0, "latency_p99_ms": 250, "restarts": 0},
+                 {"name": "idle", "state": "disabled"},
+                 {"name": "broken", "state": "failed", "cpu_seconds": 0, "rss_bytes": 0, "calls": 0, "failures": 0, "timeouts": 0,
+                  "latency_p50_ms": 0, "latency_p99_ms": 0, "restarts": 0}]
                 """);
             foreach (var (name, json) in Documents)
             {

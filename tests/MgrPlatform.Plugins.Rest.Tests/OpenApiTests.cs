@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Plugins.Rest.Tests;
 
@@ -74,8 +75,41 @@ public sealed class OpenApiTests
     {
         await using var rest = await RestFixture.StartAsync();
         await rest.SendAsync("PATCH", "cluster/osd_config", """{"noup": true}""");
+
+        await AssertMatchesAsync(rest, path, template: path.Split('?')[0]);
+    }
+
+    [Fact]
+    public async Task The_recorded_replies_about_modules_have_the_members_and_types_of_their_schemas()
+    {
+        var folder = RepositoryFolder.File("tests/assets/replies");
+        await using var rest = await RestFixture.StartAsync(setup =>
+        {
+            setup.Documents["module_features"] = """
+                {"complete": {"routes": [{"method": "GET", "path": "/app", "desc": "", "perm": "r", "mount": "/app", "openapi": "/doc"}]}}
+                """;
+            var others = setup.AnswerCommand;
+            setup.AnswerCommand = (target, command) => (string?)command["prefix"] switch
+            {
+                "module ls" => CommandReply.Success(File.ReadAllText($"{folder}/ls.json")),
+                "module info" => CommandReply.Success(File.ReadAllText($"{folder}/info-{command["module"]}.json")),
+                _ => others(target, command),
+            };
+        });
+        var modules = Directory.GetFiles(folder, "info-*.json").Select(static file => Path.GetFileNameWithoutExtension(file)[5..]).ToList();
+
+        await AssertMatchesAsync(rest, "module", template: "module");
+        Assert.Contains("complete", modules);
+        foreach (var module in modules)
+        {
+            await AssertMatchesAsync(rest, $"module/{module}", template: "module/{name}");
+        }
+    }
+
+    private static async Task AssertMatchesAsync(RestFixture rest, string path, string template)
+    {
         var document = await rest.GetAsync("openapi.json");
-        var content = document["paths"]![$"/api/v2/{path.Split('?')[0]}"]!["get"]!["responses"]!["200"]!["content"]!;
+        var content = document["paths"]![$"/api/v2/{template}"]!["get"]!["responses"]!["200"]!["content"]!;
 
         var response = await rest.GetAsync(path);
 
@@ -85,9 +119,9 @@ public sealed class OpenApiTests
     /// <summary>Stricter than JSON Schema: an object may have only the members that its schema lists.</summary>
     private static bool Matches(JsonNode? value, JsonNode schema, JsonNode document)
     {
-        if (schema["$ref"] is { } reference)
+        if (schema["$ref"] is not null)
         {
-            return Matches(value, document["components"]!["schemas"]![$"{reference}".Split('/')[^1]]!, document);
+            return Matches(value, Resolve(schema, document), document);
         }
 
         if (schema["oneOf"] is JsonArray choices)
@@ -96,12 +130,14 @@ public sealed class OpenApiTests
         }
 
         bool Allows(string type) => schema["type"]!.ToJsonString().Contains(type, StringComparison.Ordinal);
-        bool MemberMatches(KeyValuePair<string, JsonNode?> member) => schema["properties"] is { } properties
-            ? properties[member.Key] is { } declared && Matches(member.Value, declared, document)
+        var parts = WithBases(schema, document);
+        var required = parts.SelectMany(static part => part["required"]?.AsArray().GetValues<string>() ?? []);
+        bool MemberMatches(KeyValuePair<string, JsonNode?> member) => schema["properties"] is not null
+            ? parts.Any(part => part["properties"]![member.Key] is { } declared && Matches(member.Value, declared, document))
             : schema["additionalProperties"] is not { } each || Matches(member.Value, each, document);
         return value?.GetValueKind() switch
         {
-            JsonValueKind.Object => Allows("object") && value.AsObject().All(MemberMatches),
+            JsonValueKind.Object => Allows("object") && value.AsObject().All(MemberMatches) && required.All(value.AsObject().ContainsKey),
             JsonValueKind.Array => Allows("array") && value.AsArray().All(item => Matches(item, schema["items"]!, document)),
             JsonValueKind.Number => Allows("number") || (Allows("integer") && value.AsValue().TryGetValue<long>(out _)),
             JsonValueKind.String => Allows("string"),
@@ -109,4 +145,10 @@ public sealed class OpenApiTests
             _ => Allows("null"),
         };
     }
+
+    private static JsonNode Resolve(JsonNode reference, JsonNode document) =>
+        document["components"]!["schemas"]![$"{reference["$ref"]}".Split('/')[^1]]!;
+
+    private static JsonNode[] WithBases(JsonNode schema, JsonNode document) =>
+        [schema, .. (schema["allOf"]?.AsArray() ?? []).SelectMany(part => WithBases(Resolve(part!, document), document))];
 }

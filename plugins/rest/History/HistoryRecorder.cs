@@ -57,19 +57,18 @@ internal sealed class HistoryRecorder(ModuleHost host)
     private void NoteModules(long now, JsonElement listed)
     {
         Dictionary<string, (TimeSeries, double, double)> modules = [];
-        foreach (var module in listed.EnumerateArray().Where(static module => module.GetProperty("runs").GetInt32() > 0))
+        foreach (var module in listed.GetList(static json => new ModuleStatusReader(json)).Where(static module => module.Runs > 0))
         {
-            double Figure(string field) => module.GetProperty(field).GetDouble();
-            double Rate(string field, double before) => Math.Round(Math.Max(0, Figure(field) - before) / Seconds, 4);
-            var name = $"{module.GetProperty("name")}";
-            var (series, cpu, calls) = _modules.GetValueOrDefault(name, (new TimeSeries(), Figure("cpu_seconds"), Figure("calls")));
+            var (series, cpu, calls) = _modules.GetValueOrDefault(module.Name, (new TimeSeries(), module.CpuSeconds, module.Calls));
             series.Add(
                 now,
-                ("cpu_percent", 100 * Rate("cpu_seconds", cpu)), ("rss_bytes", Figure("rss_bytes")), ("calls_per_s", Rate("calls", calls)),
-                ("latency_p99_ms", Figure("latency_p99_ms")), ("restarts", Figure("restarts")));
-            modules[name] = (series, Figure("cpu_seconds"), Figure("calls"));
+                ("cpu_percent", 100 * Rate(module.CpuSeconds, cpu)), ("rss_bytes", module.RssBytes),
+                ("calls_per_s", Rate(module.Calls, calls)), ("latency_p99_ms", module.LatencyP99Ms), ("restarts", module.Restarts));
+            modules[module.Name] = (series, module.CpuSeconds, module.Calls);
         }
 
         _modules = modules;
+
+        static double Rate(double total, double before) => Math.Round(Math.Max(0, total - before) / Seconds, 4);
     }
 }

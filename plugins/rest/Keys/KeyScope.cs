@@ -75,7 +75,7 @@ internal sealed partial record KeyScope(string Module, string PathPrefix, bool I
                     + "repeat the command when 'ceph module ls' works");
         }
 
-        if (!modules.EnumerateArray().Any(module => module.Text("name") == Module))
+        if (!modules.EnumerateArray().Any(module => new ModuleStatusReader(module).Name == Module))
         {
             var advice = IsAdmin ? "" : ". For a read-only key, write --read-only";
             throw Invalid($"there is no module '{Module}'; 'ceph module ls' lists the modules{advice}");

@@ -67,7 +67,7 @@ internal sealed partial class ModuleOperation(ModuleFeatures.Route route, Module
 
     private JsonObject Parameter(string name, string place, JsonElement declared)
     {
-        var schema = declared.At("schema") is { ValueKind: JsonValueKind.Object } given ? Copy(given, name) : ResponseSchemas.Of("string");
+        var schema = declared.At("schema") is { ValueKind: JsonValueKind.Object } given ? Copy(given, name) : new() { ["type"] = "string" };
         var parameter = new JsonObject { ["name"] = name, ["in"] = place, ["required"] = place == "path" || IsRequired(declared) };
         if (declared.At("schema").Text("description") is { Length: > 0 } description)
         {
@@ -122,7 +122,7 @@ internal sealed partial class ModuleOperation(ModuleFeatures.Route route, Module
             [Declared.At(status).At(ProblemMedia), Declared.At(status).At(AnyMedia), Declared.At("default").At(ProblemMedia)];
         var own = candidates.Where(static schema => schema.ValueKind == JsonValueKind.Object)
             .DistinctBy(static schema => schema.GetRawText()).Select(schema => Copy(schema, status)).ToList();
-        var problem = ResponseSchemas.Of("Problem");
+        var problem = ResponseSchemas.Reference("Problem");
         return own.Count == 0 ? problem : new JsonObject { ["anyOf"] = new JsonArray([problem, .. own]) };
     }
 

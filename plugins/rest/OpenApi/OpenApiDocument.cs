@@ -185,7 +185,7 @@ internal static partial class OpenApiDocument
             operation["parameters"] = new JsonArray([.. command.Arguments.Select(static argument => argument.QueryParameter())]);
         }
 
-        operation["responses"] = Results(200, "application/json", ResponseSchemas.Of("CommandResult"));
+        operation["responses"] = Results(200, "application/json", ResponseSchemas.Reference("CommandResult"));
         return operation;
     }
 
@@ -207,7 +207,7 @@ internal static partial class OpenApiDocument
         {
             [status.ToString(CultureInfo.InvariantCulture)] =
                 Result(isChange ? "Accepted; poll the request until it is complete" : "Success", contentType, schema),
-            ["default"] = Result("Error", "application/problem+json", ResponseSchemas.Of("Problem")),
+            ["default"] = Result("Error", "application/problem+json", ResponseSchemas.Reference("Problem")),
         };
         if (isChange)
         {

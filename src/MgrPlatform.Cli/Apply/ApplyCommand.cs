@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using System.Text.Json;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.Cli.Apply;
@@ -43,7 +44,8 @@ internal sealed class ApplyCommand
             await ApplyAsync(parsed, report, cancellationToken);
         }
         catch (Exception error) when (
-            error is ApplyException or CommandLineException or TimeoutException or IOException or UnauthorizedAccessException)
+            error is ApplyException or CommandLineException or TimeoutException or IOException or UnauthorizedAccessException
+                or JsonException)
         {
             report.Problems.Add(error as ApplyException ?? new ApplyException(0, error.Message));
         }

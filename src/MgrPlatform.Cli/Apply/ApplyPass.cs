@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract.Replies;
 
 namespace MgrPlatform.Cli.Apply;
 
@@ -29,7 +30,7 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
         await _verdicts.ConcludeAsync();
     }
 
-    private static bool IsEnabled(JsonNode? info) => (bool?)info?["enabled"] == true;
+    private static bool IsEnabled(ModuleInfoReader? info) => info is { Enabled: true };
 
     private static string KeyOf(WantedModule wanted, FileNode option) => $"mgr/{wanted.Name}/{option.Key}";
 
@@ -39,7 +40,7 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
         var package = await PackageStep.PlanAsync(client, wanted, info, grants || wanted.IsGranted, _planned, report.Warnings);
         if (isDryRun && (package is not null || IsEnabled(info) != wanted.IsEnabled))
         {
-            _planned.Add(wanted, package is null ? (string?)info?["version"] : package.Version);
+            _planned.Add(wanted, package is null ? info?.Version : package.Version);
         }
 
         // An always-on module that has no code yet is unknown to the host, and would start as soon as it is installed.
@@ -95,7 +96,7 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
     }
 
     /// <returns>The output of <c>module info</c> afterwards.</returns>
-    private async Task<JsonNode?> InstallAsync(WantedModule wanted, PackageStep package, JsonNode? before)
+    private async Task<ModuleInfoReader?> InstallAsync(WantedModule wanted, PackageStep package, ModuleInfoReader? before)
     {
         var oldOptions = before is null || wanted.Options.Count == 0 ? null : await client.ReadOptionsAsync(wanted);
         var result = await SendChangeAsync(wanted, package.Command, package.Input, package.Description);
@@ -108,7 +109,7 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
         {
             // Only the host knows whether it has undone the step.
             var left = await client.FindAsync(wanted);
-            if (ModuleClient.ChecksumIn(left) != ModuleClient.ChecksumIn(before))
+            if (left?.Package?.Sha256 != before?.Package?.Sha256)
             {
                 ReportFailedStep(wanted, package, left);
                 await ReportArrivedOptionsAsync(wanted, oldOptions);
@@ -122,15 +123,15 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
         return after;
     }
 
-    private void ReportFailedStep(WantedModule wanted, PackageStep package, JsonNode? info)
+    private void ReportFailedStep(WantedModule wanted, PackageStep package, ModuleInfoReader? info)
     {
-        if (ModuleClient.ChecksumIn(info) == package.Sha256)
+        if (info?.Package?.Sha256 == package.Sha256)
         {
             report.Add(wanted.Name, package.Description, [.. package.Notes, "warning: the step failed, but this package stays installed"]);
         }
         else
         {
-            var version = (string?)info?["package"]?["version"];
+            var version = info?.Package?.Version;
             report.Add(wanted.Name, version is null ? "lose its package" : $"return to {version}", []);
         }
     }
@@ -235,9 +236,9 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
         void ReportUnchecked(FileNode option) => report.Add(wanted.Name, $"set {option.Key}, if the new package accepts it", []);
     }
 
-    private async Task SetModeAsync(WantedModule wanted, JsonNode? info)
+    private async Task SetModeAsync(WantedModule wanted, ModuleInfoReader? info)
     {
-        if (wanted.Mode is not null && wanted.Mode != (string?)info?["mode"])
+        if (wanted.Mode is not null && wanted.Mode != info?.Mode)
         {
             var command = ModuleClient.Command("module mode", wanted);
             command["mode"] = wanted.Mode;
@@ -245,7 +246,7 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
         }
     }
 
-    private async Task SetEnabledAsync(WantedModule wanted, JsonNode? info)
+    private async Task SetEnabledAsync(WantedModule wanted, ModuleInfoReader? info)
     {
         if (IsEnabled(info) == wanted.IsEnabled)
         {
@@ -254,7 +255,7 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
 
         var action = wanted.IsEnabled ? "enable" : "disable";
         var command = ModuleClient.Command($"mgr module {action}", wanted);
-        if (wanted.IsEnabled && info?["package"] is not null)
+        if (wanted.IsEnabled && info?.Package is not null)
         {
             command["force"] = "--force"; // As in 'module install': a standby may not have fetched the package yet.
         }
@@ -265,19 +266,19 @@ internal sealed class ApplyPass(ModuleClient client, ApplyReport report, bool is
             throw new ApplyException(wanted.Line, $"the manager did not {action} {wanted.Name}; see the command 'module ls'");
         }
 
-        bool IsDone(JsonNode? now) => IsEnabled(now) == wanted.IsEnabled;
+        bool IsDone(ModuleInfoReader? now) => IsEnabled(now) == wanted.IsEnabled;
     }
 
     /// <summary>Only a module from a directory is checked by the monitors, because a package is enabled with <c>--force</c>.</summary>
-    private async Task PredictEnabledAsync(WantedModule wanted, JsonNode? info, PackageStep? package, bool changesOptions)
+    private async Task PredictEnabledAsync(WantedModule wanted, ModuleInfoReader? info, PackageStep? package, bool changesOptions)
     {
-        if (!IsEnabled(info) && package is null && info?["package"] is null)
+        if (!IsEnabled(info) && package is null && info?.Package is null)
         {
             await MonitorRefusals.CheckEnableAsync(client, wanted, changesOptions);
         }
-        else if (IsEnabled(info) && !report.HasChanged(wanted.Name) && (bool?)info?["works"] == false)
+        else if (info is { Enabled: true, Works: false } && !report.HasChanged(wanted.Name))
         {
-            report.Warnings.Add($"the file changes nothing for {wanted.Name}, which does not work now: {info!["not_working"]}");
+            report.Warnings.Add($"the file changes nothing for {wanted.Name}, which does not work now: {info.NotWorking}");
         }
     }
 

@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract.Replies;
 
 namespace MgrPlatform.Cli.Apply;
 
@@ -16,10 +18,7 @@ internal sealed class ModuleClient(
     public static JsonObject Command(string prefix, WantedModule module) => new() { ["prefix"] = prefix, ["module"] = module.Name };
 
     /// <summary>A module can be enabled although no manager has its code.</summary>
-    public static bool HasCode(JsonNode? info) => $"{info?["folder"]}".Length > 0;
-
-    /// <returns>Null if no package of the module is installed.</returns>
-    public static string? ChecksumIn(JsonNode? info) => (string?)info?["package"]?["sha256"];
+    public static bool HasCode(ModuleInfoReader? info) => info is { Folder.Length: > 0 };
 
     public async Task RequireSupportAsync()
     {
@@ -37,7 +36,7 @@ internal sealed class ModuleClient(
     }
 
     /// <returns>The output of <c>module info</c>; null if there is no such module.</returns>
-    public async Task<JsonNode?> FindAsync(WantedModule module)
+    public async Task<ModuleInfoReader?> FindAsync(WantedModule module)
     {
         var command = Command("module info", module);
         var result = await SendAsync(command);
@@ -46,13 +45,15 @@ internal sealed class ModuleClient(
             return null;
         }
 
-        return result.IsSuccess ? JsonNode.Parse(result.Output.Span) : throw StepFailure.Of(module.Line, command, result);
+        return result.IsSuccess
+            ? new ModuleInfoReader(JsonElement.Parse(result.Output.Span))
+            : throw StepFailure.Of(module.Line, command, result);
     }
 
     /// <summary>Waits for a module that is starting, as after a failover, because it may not have declared its options yet.</summary>
-    public Task<JsonNode?> FindSettledAsync(WantedModule module) => PollAsync(
+    public Task<ModuleInfoReader?> FindSettledAsync(WantedModule module) => PollAsync(
         () => FindAsync(module),
-        static info => info is null || !(bool)info["enabled"]! || !PassingStates.Contains($"{info["state"]}"));
+        static info => info is not { Enabled: true } || !PassingStates.Contains(info.State));
 
     public async Task<CurrentOptions> ReadOptionsAsync(WantedModule module)
     {

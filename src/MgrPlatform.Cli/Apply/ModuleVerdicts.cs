@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace MgrPlatform.Cli.Apply;
 
 /// <summary>Finds out whether the enabled modules work. One that does not fails the command, but not the entries after it.</summary>
@@ -11,7 +9,7 @@ internal sealed class ModuleVerdicts(ModuleClient client, ApplyReport report)
     public async Task AddAsync(WantedModule wanted)
     {
         var info = await client.FindSettledAsync(wanted);
-        if ((!IsRunning(info) || (string?)info!["condition"] == "outdated") && report.HasChanged(wanted.Name))
+        if (info is not { State: "running", Condition: not "outdated" } && report.HasChanged(wanted.Name))
         {
             // The change may have removed the cause, but a failed module is not always loaded again at once.
             await client.SendAsync(ModuleClient.Command("module reload", wanted));
@@ -31,6 +29,4 @@ internal sealed class ModuleVerdicts(ModuleClient client, ApplyReport report)
             }
         }
     }
-
-    private static bool IsRunning(JsonNode? info) => (string?)info?["state"] == "running";
 }

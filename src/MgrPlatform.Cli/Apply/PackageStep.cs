@@ -1,5 +1,7 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract.Replies;
 using MgrPlatform.Modules.Data.Options;
 using MgrPlatform.Modules.Runs.Packages;
 
@@ -23,7 +25,7 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
     /// <returns>Null if the module already has the wanted code.</returns>
     /// <exception cref="ApplyException">The host would refuse the package.</exception>
     public static async Task<PackageStep?> PlanAsync(
-        ModuleClient client, WantedModule wanted, JsonNode? info, bool grants, PlannedModules planned, List<string> warnings)
+        ModuleClient client, WantedModule wanted, ModuleInfoReader? info, bool grants, PlannedModules planned, List<string> warnings)
     {
         if (wanted is { Version: null, Sha256: null })
         {
@@ -33,9 +35,9 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
         }
 
         // An upgrade that is still being watched can yet be rolled back. Repeating its command waits for the result.
-        var package = info?["package"];
-        var isFinal = (bool?)package?["watched"] != true;
-        var (version, sha256) = ((string?)(package ?? info)?["version"], (string?)package?["sha256"]);
+        var package = info?.Package;
+        var isFinal = package is not { Watched: true };
+        var (version, sha256) = (package?.Version ?? info?.Version, package?.Sha256);
         if (isFinal && version == (wanted.Version ?? version) && sha256 == (wanted.Sha256 ?? sha256))
         {
             return null;
@@ -48,7 +50,7 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
             command["allow_overridden"] = true; // The pass warns of such an option.
         }
 
-        if (package is null && wanted.Mode == "observe" && (bool?)info?["enabled"] == true)
+        if (package is null && wanted.Mode == "observe" && info is { Enabled: true })
         {
             command["observe"] = true; // It starts as soon as it is installed.
         }
@@ -85,11 +87,11 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
             };
         }
 
-        var preview = JsonNode.Parse(result.Output.Span)!;
+        var preview = new PackagePreviewReader(JsonElement.Parse(result.Output.Span));
         var step = new PackageStep(command, input, $"finish the upgrade to {version}", [])
         {
-            Version = $"{preview["version"]}",
-            Sha256 = $"{preview["sha256"]}",
+            Version = preview.Version,
+            Sha256 = preview.Sha256,
         };
         command["sha256"] = step.Sha256; // An index may change after the dry run.
         if (package is not null && step.Version == version)
@@ -111,15 +113,15 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
             action = "store the repacked";
         }
 
-        planned.Check(wanted, preview);
+        planned.Check(wanted, string.Join('\n', preview.Requires));
         return step with { Description = $"{action} {step.Version}", Notes = Review(wanted, preview, grants) };
     }
 
     /// <summary>Each release of mgrp raises the versions of its bundled modules, which must not invalidate a file.</summary>
-    private static bool IsOutdatedByBundled(WantedModule wanted, JsonNode? info) =>
+    private static bool IsOutdatedByBundled(WantedModule wanted, ModuleInfoReader? info) =>
         wanted is { Version: { } version, Sha256: null }
-        && (bool?)info?["bundled"] == true
-        && PackageVersion.IsOlder(version, than: $"{info!["version"]}");
+        && info is { Bundled: true }
+        && PackageVersion.IsOlder(version, than: info.Version);
 
     /// <summary>No host accepts a longer value. It is refused here, because YAML aliases can repeat it a thousand times.</summary>
     private static JsonArray ListOptions(WantedModule wanted) =>
@@ -128,28 +130,28 @@ internal sealed record PackageStep(JsonObject Command, byte[] Input, string Desc
                 tooLong.Line, $"the option {tooLong.Key} of {wanted.Name} is longer than {OptionTable.MaxTextLength >> 10} KiB")
             : new JsonArray([.. wanted.Options.Select(static option => (JsonNode)$"{option.Key}={option.Text}")]);
 
-    private static List<string> Review(WantedModule wanted, JsonNode preview, bool grants)
+    private static List<string> Review(WantedModule wanted, PackagePreviewReader preview, bool grants)
     {
-        var added = preview["difference"]?["added"]?.AsArray() ?? [];
-        if ((bool)preview["needs_grant"]! && !grants)
+        var added = preview.Difference?.Added ?? [];
+        if (preview.NeedsGrant && !grants)
         {
-            var reason = (string?)preview["grant_reason"] ?? "requests more access";
+            var reason = preview.GrantReason ?? "requests more access";
             var access = added.Count == 0 ? "" : $" ({string.Join("; ", added)})";
             throw new ApplyException(
-                wanted.Line, $"{wanted.Name} {preview["version"]} {reason}{access}; --grant allows it, and so does its key 'grant: true'");
+                wanted.Line, $"{wanted.Name} {preview.Version} {reason}{access}; --grant allows it, and so does its key 'grant: true'");
         }
 
         List<string> notes = [.. added.Select(static access => $"+ {access}")];
-        if ((bool)preview["irreversible"]!)
+        if (preview.Irreversible)
         {
-            var wayBack = (bool)preview["data_copy"]! ? "after making a copy for restore_data" : "which cannot be undone";
+            var wayBack = preview.DataCopy ? "after making a copy for restore_data" : "which cannot be undone";
             notes.Add($"warning: this migrates the stored data, {wayBack}");
         }
 
-        var (stored, readable) = ((int)preview["store_version"]!["from"]!, (int)preview["store_version"]!["to"]!);
-        if ((bool)preview["restores_data"]!)
+        var (stored, readable) = (preview.StoreVersion.From, preview.StoreVersion.To);
+        if (preview.RestoresData)
         {
-            var reverted = preview["reverted_keys"] is { } count ? $", which reverts {count} key(s)" : "";
+            var reverted = preview.RevertedKeys is { } count ? $", which reverts {count} key(s)" : "";
             notes.Add($"warning: this replaces the stored data with its copy from before the migration{reverted}");
         }
         else if (readable < stored)

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Catalog;
@@ -18,11 +17,6 @@ internal sealed partial class PlannedModules
         refusal.Code == -Errno.NotSupported
         && UnmetRequirement().Matches(refusal.Status) is { Count: > 0 } unmet
         && unmet.All(requirement => _changed.ContainsKey(requirement.Groups["module"].Value));
-
-    /// <param name="preview">The output of the package's dry run.</param>
-    /// <exception cref="ApplyException">An earlier entry breaks one of its requirements.</exception>
-    public void Check(WantedModule wanted, JsonNode preview) =>
-        Check(wanted, string.Join('\n', preview["requires"]?.AsArray() ?? []));
 
     /// <param name="requirements">One in each line, as in the report that follows the error of a dry run.</param>
     /// <exception cref="ApplyException">An earlier entry breaks one of the requirements.</exception>

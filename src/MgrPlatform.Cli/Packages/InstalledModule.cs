@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract.Replies;
 using MgrPlatform.Modules.Runs.Packages;
 
 namespace MgrPlatform.Cli.Packages;
@@ -34,9 +35,16 @@ internal sealed record InstalledModule(ModuleAccess? Access, IReadOnlyList<(stri
             return new InstalledModule(Access: null, keys);
         }
 
-        var access = ModuleAccess.FromInfo(Parse("module info", results[1]))
-            ?? throw new CommandLineException($"the manager cannot read its copy of {module}", ExitCode.Failure);
-        return new InstalledModule(access, keys);
+        try
+        {
+            var access = ModuleAccess.FromInfo(new ModuleInfoReader(Parse("module info", results[1])))
+                ?? throw new CommandLineException($"the manager cannot read its copy of {module}", ExitCode.Failure);
+            return new InstalledModule(access, keys);
+        }
+        catch (JsonException error)
+        {
+            throw new CommandLineException(error.Message, ExitCode.Failure);
+        }
     }
 
     private static JsonElement Parse(string command, CommandResult result)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Runs.Packages;
 
@@ -76,7 +77,7 @@ internal sealed class ShowCommand
         var format = parsed.GetRequiredValue(_format);
         if (format != "plain")
         {
-            return Encoding.UTF8.GetString(JsonBytes.Write(writer => report.ToJson().WriteTo(writer), format == "json-pretty").Span);
+            return Encoding.UTF8.GetString(JsonBytes.Write(json => json.WriteValue(report.ToData()), format == "json-pretty").Span);
         }
 
         return report.ToText() + (difference is { From: null } ? $"\n\n{manifest.Name} is not installed in the cluster." : "");

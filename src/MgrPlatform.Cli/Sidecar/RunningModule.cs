@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract.Replies;
 
 namespace MgrPlatform.Cli.Sidecar;
 
@@ -35,10 +36,16 @@ internal sealed record RunningModule(
         error is OperationCanceledException or JsonException or CommandException or ClientException or IOException;
 
     /// <summary>Sends a command to its host, and parses the reply.</summary>
-    public async Task<JsonNode?> QueryAsync(JsonObject command, CancellationToken limit)
+    public async Task<JsonNode?> QueryAsync(JsonObject command, CancellationToken limit) =>
+        JsonNode.Parse((await ReadJsonAsync(command, limit)).Span);
+
+    public async Task<ModuleInfoReader> ReadInfoAsync(string module, CancellationToken limit) =>
+        new(JsonElement.Parse((await ReadJsonAsync(new JsonObject { ["prefix"] = "module info", ["module"] = module }, limit)).Span));
+
+    private async Task<ReadOnlyMemory<byte>> ReadJsonAsync(JsonObject command, CancellationToken limit)
     {
         command["format"] = "json";
         var reply = await SendAsync(command, default, limit);
-        return reply.IsSuccess ? JsonNode.Parse(reply.Output.Span) : throw new CommandException(-reply.Code, reply.Status);
+        return reply.IsSuccess ? reply.Output : throw new CommandException(-reply.Code, reply.Status);
     }
 }

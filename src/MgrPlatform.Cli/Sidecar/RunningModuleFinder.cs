@@ -38,18 +38,18 @@ internal sealed class RunningModuleFinder(ClusterClient client, LocalSidecar[] s
     {
         try
         {
-            var info = await running.QueryAsync(new JsonObject { ["prefix"] = "module info", ["module"] = module }, limit);
+            var info = await running.ReadInfoAsync(module, limit);
             var list = await running.QueryAsync(new JsonObject { ["prefix"] = "module job ls", ["module"] = module }, limit);
-            if (info is not JsonObject || list is not JsonArray jobs)
+            if (list is not JsonArray jobs)
             {
                 return running;
             }
 
             return running with
             {
-                HasState = jobs.Count > 0 || $"{info["store_keys"]}" != "0",
+                HasState = jobs.Count > 0 || info.StoreKeys > 0,
                 MayHaveUnfinishedJobs = jobs.Any(static job => $"{job?["finished"]}" != "true"),
-                IsResponsive = $"{info["state"]}" == "running",
+                IsResponsive = info.State == "running",
             };
         }
         catch (CommandException error) when (error.Errno is Errno.Invalid or Errno.NotSupported or Errno.NotFound)

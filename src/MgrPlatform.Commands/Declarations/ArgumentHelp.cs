@@ -11,10 +11,10 @@ namespace MgrPlatform.Commands;
 /// <param name="Example">A value as it is typed on a command line. The values of a list are separated by spaces.</param>
 public sealed record ArgumentHelp(string Name, string Description, string Example)
 {
-    /// <summary>The member of a command in the runner protocol, in <c>get_command_descriptions</c> and in <c>module info</c>.</summary>
+    /// <summary>The member of a command in the runner protocol and in <c>get_command_descriptions</c>.</summary>
     public const string Member = "arg_help";
 
-    public static JsonObject ToJson(ImmutableArray<ArgumentHelp> arguments) => new(arguments.Select(static help =>
+    internal static JsonObject ToJson(ImmutableArray<ArgumentHelp> arguments) => new(arguments.Select(static help =>
         KeyValuePair.Create<string, JsonNode?>(help.Name, new JsonObject { ["desc"] = help.Description, ["example"] = help.Example })));
 
     /// <summary>Reads the member of a server's command description, and skips what is malformed.</summary>

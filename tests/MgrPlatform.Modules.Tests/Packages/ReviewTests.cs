@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract.Replies;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Features.Distribution;
 using MgrPlatform.Modules.Runs.Packages;
@@ -67,7 +68,7 @@ public sealed class ReviewTests
         await host.RefusesAsync("module upgrade hello", writer, "--grant\nChanges from 1.0.0:\n  + rados_write");
 
         Assert.EndsWith("1.0.0:\n  + rados_write", await host.AskAsync("module upgrade hello --grant", writer), StringComparison.Ordinal);
-        var info = JsonElement.Parse(await host.AskAsync("module info hello --format json"));
+        var info = new ModuleInfoReader(JsonElement.Parse(await host.AskAsync("module info hello --format json")));
         Assert.True(ModuleAccess.FromInfo(info)!.Capabilities is { Rados: true, RadosWrite: true });
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Modules.Data.Catalog;
@@ -99,4 +100,7 @@ public sealed record PluginSandbox
 
         return json;
     }
+
+    /// <inheritdoc cref="ToJson"/>
+    public JsonElement ToElement() => JsonElement.Parse(ToJson().ToJsonString());
 }

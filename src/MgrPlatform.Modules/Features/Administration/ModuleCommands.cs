@@ -2,21 +2,18 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract;
 using MgrPlatform.Modules.Control.Dispatch;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Calls;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Control.Lifecycle.Stores;
-using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
-using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Data.Tables;
 using MgrPlatform.Modules.Features.Actions;
 using MgrPlatform.Modules.Features.Distribution;
 using MgrPlatform.Modules.Features.Routes;
-using MgrPlatform.Modules.Features.Supervision;
 using MgrPlatform.Modules.Runs.Declarations;
-using MgrPlatform.Modules.Runs.Runtimes.Sharing;
 using MgrPlatform.Modules.Runs.Sandbox;
 
 namespace MgrPlatform.Modules.Features.Administration;
@@ -31,13 +28,13 @@ internal sealed class ModuleCommands(
 
     private static readonly string[] OptionalColumns = ["SINCE", "P99", "PID", "CALLS", "CPU", "DENIED", "LANGUAGE"];
 
+    private readonly ModuleReplies _replies = new(env, sandboxes, modes, packages, routes);
+    private readonly ModuleSummary _summary = new(features, sandboxes, modes, packages, routes);
+
     public void Register(FeatureRegistry registry)
     {
         registry.AddCommand("module ls", ListModules);
-        registry.AddCommand("module info", request => request.Format == "plain"
-            ? CommandResult.Success(
-                new ModuleSummary(features, sandboxes, modes, packages, routes).Of(modules.NamedBy(request), env.Backend.Store))
-            : Info(modules.NamedBy(request), request.Format));
+        registry.AddCommand("module info", request => Info(modules.NamedBy(request), request.Format));
         registry.AddCommand("module logs", request => Logs(modules.NamedBy(request), request));
         registry.AddCommands("module reload", (request, token) => ReloadAsync(modules.NamedBy(request), request, token));
         registry.AddCommand(CommandDescriptions.Prefix, request => DescribeForModules(request.Caller));
@@ -47,7 +44,7 @@ internal sealed class ModuleCommands(
     {
         var statuses = modules.All.Select(static agent => agent.Status()).ToList();
         return CommandOutput.WantsJson(request)
-            ? CommandOutput.Json(new JsonArray([.. statuses.Select(Describe)]), request.Format)
+            ? CommandOutput.Json(json => json.WriteList(statuses.Select(_replies.Describe), json.WriteValue), request.Format)
             : CommandOutput.FittedTable(request, [Columns, .. statuses.Select(Row)], OptionalColumns) with { Status = ListNotes(statuses) };
     }
 
@@ -91,7 +88,7 @@ internal sealed class ModuleCommands(
         if (request.Command["after"] is JsonValue seen && seen.TryGetValue<long>(out var after))
         {
             var (news, next) = agent.Log.After(after, count);
-            var texts = List([.. news.Select(static line => $"{line}")]);
+            var texts = new JsonArray([.. news.Select(static line => (JsonNode)$"{line}")]);
             var json = new JsonObject { ["start"] = agent.Log.Start, ["next"] = next, ["lines"] = texts };
             return CommandOutput.Json(json, request.Format);
         }
@@ -101,134 +98,15 @@ internal sealed class ModuleCommands(
             text, agent.Log.Dropped > 0 ? $"{agent.Log.Dropped} lines were dropped because the module exceeded its log rate limit" : "");
     }
 
-    private CommandResult Info(ModuleAgent agent, string format)
-    {
-        var json = Describe(agent.Status());
-        json["package"] = packages.ToJson(agent.Name);
-        var data = StoreVersionRecord.Records.Find(env.Backend.Store, agent.Name);
-        json["store_version"] = data.Exists ? data.Value?.Version : 1;
-        json["store_migrating_from"] = data.Value?.MigratingFrom;
-        json["store_copies"] = new JsonArray([.. StoreCopyRecord.Of(env.Backend.Store, agent.Name).InNumberOrder().Select(Describe)]);
-        var readiness = Readiness.Of(env, agent.Name, agent);
-        var works = readiness.WorksAfter(env.Options.Restarts.ProvenAfter);
-        json["works"] = works;
-        json["not_working"] = works ? "" : readiness.Explain(agent.Name);
-        if (agent.Plugin is { } plugin)
-        {
-            json["description"] = plugin.Manifest?.Description ?? "";
-            json["bundled"] = plugin.IsBundled;
-            json["capabilities"] = plugin.Capabilities.IsUnrestricted
-                ? "unrestricted: a plugin without a manifest, as in ceph-mgr"
-                : new JsonObject
-                {
-                    ["documents"] = List(plugin.Capabilities.Documents),
-                    ["commands"] = List(plugin.Capabilities.Commands),
-                    ["store"] = List(plugin.Capabilities.Store),
-                    ["remote"] = List(plugin.Capabilities.Remote),
-                    ["options"] = List(plugin.Capabilities.Options),
-                    ["health"] = plugin.Capabilities.Health,
-                    ["progress"] = plugin.Capabilities.Progress,
-                    ["cluster_log"] = plugin.Capabilities.ClusterLog,
-                    ["rados"] = plugin.Capabilities.Rados,
-                    ["rados_write"] = plugin.Capabilities.RadosWrite,
-                    ["call_routes"] = plugin.Capabilities.CallRoutes,
-                };
-            json["sandbox"] = new SandboxStatus(agent, plugin, sandboxes).ToJson();
-            var limits = agent.LimitsOf(plugin, agent.Declarations);
-            json["limits"] = new JsonObject
-            {
-                ["memory_mib"] = limits.MemoryMib,
-                ["processes"] = limits.Processes == PluginLimits.Unlimited ? null : limits.Processes,
-                ["data_mib"] = limits.DataMib == PluginLimits.Unlimited ? null : limits.DataMib,
-                ["command_deadline_s"] = limits.HasDeadline ? limits.CommandDeadline.TotalSeconds : null,
-                ["queue_length"] = plugin.Limits.QueueLength,
-                ["concurrency"] = plugin.Limits.Concurrency,
-                ["start_timeout_s"] = plugin.Limits.StartTimeout.TotalSeconds,
-                ["shutdown_timeout_s"] = plugin.Limits.ShutdownTimeout.TotalSeconds,
-                ["metric_series"] = plugin.Limits.MetricSeries,
-            };
-        }
-
-        var status = agent.Status();
-        json["commands"] = new JsonArray([.. status.Commands.Select(command => (JsonNode)new JsonObject
-        {
-            ["cmd"] = command.Signature, ["desc"] = command.Description, ["perm"] = command.Permission,
-            [ArgumentHelp.Member] = ArgumentHelp.ToJson(command.ArgumentHelp),
-        })]);
-        json["options"] = List([.. status.Options.Select(option => option.Name)]);
-        foreach (var section in features.Sections)
-        {
-            json[section.Name] = List([.. agent.Declarations.In(section).Select(static item => item.Name)]);
-        }
-
-        var (url, problem) = routes.Find(agent.Name);
-        json["routes_url"] = url;
-        json["routes_problem"] = problem ?? "";
-        json["notify_types"] = List(status.NotifyTypes);
-        return CommandOutput.Json(json, format is "json" ? format : "json-pretty");
-    }
-
-    private static JsonArray List(ImmutableArray<string> names) => new([.. names.Select(name => (JsonNode)name)]);
-
-    private static JsonObject Describe(StoreCopy copy) => new()
-    {
-        ["store_version"] = copy.StoreVersion,
-        ["keys"] = copy.Keys,
-        ["time"] = copy.Time.ToString("O", CultureInfo.InvariantCulture),
-        ["reason"] = copy.Reason,
-    };
-
-    private JsonObject Describe(ModuleStatus status) => new()
-    {
-        ["name"] = status.Name,
-        ["version"] = status.Version,
-        ["language"] = status.Kind,
-        ["engine"] = status.Engine,
-        ["group"] = status.IsShared ? SharedGroup.Name : null,
-        ["folder"] = status.Folder,
-        ["source"] = status.Availability.Source.IsPackage ? "package" : "directory",
-        ["hides"] = List([.. status.Availability.Source.Hidden.Select(static hidden => hidden.Path)]),
-        ["source_note"] = status.Availability.SourceNote,
-        ["unrestricted"] = status.IsCephPlugin,
-        ["state"] = Word(status.State),
-        ["condition"] = status.Availability.KindName,
-        ["explanation"] = status.Availability.Explanation,
-        ["enabled"] = env.Backend.EnabledModules.Contains(status.Name),
-        ["mode"] = modes.IsObserved(status.Name) ? ModuleModes.Observe : ModuleModes.Act,
-        ["reason"] = status.Reason,
-        ["reload_problem"] = status.ReloadProblem,
-        ["blocked_by"] = status.BlockedBy,
-        ["since"] = status.Since.ToString("O", CultureInfo.InvariantCulture),
-        ["pid"] = status.ProcessId,
-        ["cpu_percent"] = Math.Round(status.CpuPercent, 1),
-        ["cpu_seconds"] = Math.Round(status.CpuTime.TotalSeconds, 2),
-        ["rss_bytes"] = status.ResidentBytes,
-        ["pss_bytes"] = status.ProportionalBytes,
-        ["data_bytes"] = status.DataBytes,
-        ["store_keys"] = env.Backend.Store.CountBelow(StoreKey.PrefixOf(status.Name)),
-        ["calls"] = status.Calls,
-        ["failures"] = status.Failures,
-        ["timeouts"] = status.Timeouts,
-        ["denied"] = status.Denied,
-        ["last_denial"] = status.LastDenial,
-        ["latency_p50_ms"] = Math.Round(status.MedianLatency.TotalMilliseconds, 3),
-        ["latency_p99_ms"] = Math.Round(status.P99Latency.TotalMilliseconds, 3),
-        ["queue_length"] = status.QueueLength,
-        ["restarts"] = status.Restarts,
-        ["runs"] = status.Runs,
-        ["last_error"] = status.LastError,
-        ["last_error_time"] = status.LastError.Length > 0 ? status.LastErrorTime.ToString("O", CultureInfo.InvariantCulture) : "",
-        ["log_lines_dropped"] = status.LogLinesDropped,
-        ["notifications_dropped"] = status.NotificationsDropped,
-    };
-
-    private static string Word(ModuleState state) => state.ToString().ToLowerInvariant();
+    private CommandResult Info(ModuleAgent agent, string format) => format == "plain"
+        ? CommandResult.Success(_summary.Of(agent, env.Backend.Store))
+        : CommandOutput.Json(json => json.WriteValue(_replies.Info(agent)), format is "json" ? format : "json-pretty");
 
     private string[] Row(ModuleStatus status) =>
     [
         status.Name,
         status.IsShared ? $"{status.Kind} (shared)" : status.Kind,
-        modes.IsObserved(status.Name) ? $"{Word(status.State)} (observe)" : Word(status.State),
+        ModuleReplies.NameOf(status.State) + (modes.IsObserved(status.Name) ? " (observe)" : ""),
         status.Since.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture),
         status.ProcessId?.ToString(CultureInfo.InvariantCulture) ?? "-",
         status.ProcessId is null ? "-" : string.Create(CultureInfo.InvariantCulture, $"{status.CpuPercent:0.0}%"),

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract.Replies;
 using MgrPlatform.Modules.Control.Lifecycle.Stores;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
@@ -17,28 +17,23 @@ internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache,
     private readonly ConcurrentDictionary<string, Rollback> _rollbacks = new(StringComparer.Ordinal);
 
     /// <returns>Null for a module that is loaded from a folder.</returns>
-    public JsonObject? ToJson(string module)
+    public ModulePackageData? ToData(string module)
     {
         if (Find(module) is not var (installation, signer))
         {
             return null;
         }
 
-        var json = new JsonObject
+        return new ModulePackageData
         {
-            ["version"] = installation.Current.Version,
-            ["sha256"] = installation.Current.Sha256,
-            ["signed"] = signer?.IsSigned,
-            ["signer"] = signer?.Name,
-            ["previous_version"] = installation.Previous?.Version,
-            ["watched"] = installation.Watch is not null,
+            Version = installation.Current.Version,
+            Sha256 = installation.Current.Sha256,
+            Signed = signer?.IsSigned,
+            Signer = signer?.Name,
+            PreviousVersion = installation.Previous?.Version,
+            Watched = installation.Watch is not null,
+            RollbackNeeds = installation.Previous is { } previous ? FindRollbackFlags(module, installation.Current, previous) : null,
         };
-        if (installation.Previous is { } previous)
-        {
-            json["rollback_needs"] = FindRollbackFlags(module, installation.Current, previous);
-        }
-
-        return json;
     }
 
     public IEnumerable<(string Label, string Value)> Describe(string module)
@@ -55,19 +50,19 @@ internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache,
     }
 
     /// <summary>The flags without which <c>module rollback</c> is refused; null if this manager has not fetched that package.</summary>
-    private JsonArray? FindRollbackFlags(string module, StoredPackage current, StoredPackage previous)
+    private List<string>? FindRollbackFlags(string module, StoredPackage current, StoredPackage previous)
     {
         if (FindRollback(module, current, previous) is not var (_, code, needsGrant))
         {
             return null;
         }
 
-        JsonArray flags = needsGrant ? [(JsonNode)"grant"] : [];
+        List<string> flags = needsGrant ? ["grant"] : [];
         var data = new StoredData(env.Backend.Store, module);
         var plan = DataPlan.Decide(code, data, new DataPolicy(DataPolicy.Kind.Command), env.Options.MaxStoreCopyBytes);
         if (plan is { IsDowngrade: true, Refusal: not null })
         {
-            flags.Add((JsonNode)(plan.RestorableCopy is null ? "force" : "restore_data"));
+            flags.Add(plan.RestorableCopy is null ? "force" : "restore_data");
         }
 
         return flags;

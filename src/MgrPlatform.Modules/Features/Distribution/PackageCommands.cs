@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Stores;
 using MgrPlatform.Modules.Data.Backend;
@@ -192,7 +193,7 @@ internal sealed class PackageCommands(
         }
 
         return CommandOutput.WantsJson(request)
-            ? CommandOutput.Json(preview.ToJson(), request.Format)
+            ? CommandOutput.Json(json => json.WriteValue(preview.ToData()), request.Format)
             : CommandResult.Success(preview.ToText(install.Grants));
     }
 

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using MgrPlatform.Contract.Replies;
 
 namespace MgrPlatform.Modules.Features.Distribution;
 
@@ -10,18 +10,17 @@ internal sealed record PackagePreview(PackageReview Review, string Effect, DataP
     /// <summary>A plain rollback cannot undo it. Scripts use this to find the upgrades that migrate data.</summary>
     private bool IsIrreversible => Data.To > Data.From && HasData;
 
-    public JsonObject ToJson()
+    public PackagePreviewData ToData() => new()
     {
-        var json = Review.Report.ToJson();
-        json["needs_grant"] = Review.GrantReason is not null;
-        json["grant_reason"] = Review.GrantReason;
-        json["irreversible"] = IsIrreversible;
-        json["data_copy"] = IsIrreversible && !Data.SkipsCopy;
-        json["restores_data"] = Data.Restored is not null;
-        json["reverted_keys"] = Data.Restored is null ? null : Data.RevertedKeys;
-        json["store_version"] = new JsonObject { ["from"] = Data.From, ["to"] = Data.To };
-        return json;
-    }
+        PackageReport = Review.Report.ToData(),
+        NeedsGrant = Review.GrantReason is not null,
+        GrantReason = Review.GrantReason,
+        Irreversible = IsIrreversible,
+        DataCopy = IsIrreversible && !Data.SkipsCopy,
+        RestoresData = Data.Restored is not null,
+        RevertedKeys = Data.Restored is null ? null : Data.RevertedKeys,
+        StoreVersion = new StoreVersionsData { From = Data.From, To = Data.To },
+    };
 
     public string ToText(bool isGranted)
     {

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using MgrPlatform.Contract.Replies;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Runs.Sandbox;
@@ -62,16 +62,16 @@ internal sealed class SandboxStatus
         _summary = $"{(_notEnforced.Count == 0 ? "enforced" : "partly enforced")} ({landlock}, {(kernel.HasSeccomp ? "" : "no ")}seccomp)";
     }
 
-    public JsonObject ToJson() => new()
+    public ModuleSandboxData ToData() => new()
     {
-        ["confined"] = _effective is not null,
-        ["summary"] = _summary,
-        ["declared"] = _declared?.ToJson(),
-        ["operator"] = _operator.Text,
-        ["grants"] = List(_effective?.Grants() ?? []),
-        ["landlock_abi"] = _landlockAbi,
-        ["enforced"] = List(_enforced),
-        ["not_enforced"] = List(_notEnforced),
+        Confined = _effective is not null,
+        Summary = _summary,
+        Declared = _declared?.ToElement(),
+        Operator = _operator.Text,
+        Grants = _effective?.Grants() ?? [],
+        LandlockAbi = _landlockAbi,
+        Enforced = _enforced,
+        NotEnforced = _notEnforced,
     };
 
     public IEnumerable<(string Label, string Value)> Rows() =>
@@ -82,8 +82,6 @@ internal sealed class SandboxStatus
         ("enforced:", string.Join(", ", _enforced)),
         .. _notEnforced.Select(static gap => ("not enforced:", gap)),
     ];
-
-    private static JsonArray List(IEnumerable<string> lines) => new([.. lines.Select(static line => (JsonNode)line)]);
 
     private void Assess(PluginSandbox sandbox, KernelSupport kernel)
     {

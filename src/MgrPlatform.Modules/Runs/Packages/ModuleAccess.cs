@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Contract.Replies;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Catalog;
 
@@ -20,41 +20,34 @@ public sealed record ModuleAccess(string Version, PluginCapabilities Capabilitie
 
     /// <summary>From the JSON output of <c>module info</c>.</summary>
     /// <returns>Null when the module's files are missing or invalid on that manager.</returns>
-    public static ModuleAccess? FromInfo(JsonElement info)
+    public static ModuleAccess? FromInfo(ModuleInfoReader info)
     {
-        var version = Member(info, "version")?.ToString() ?? "";
-        if (Member(info, "unrestricted") is { ValueKind: JsonValueKind.True })
+        if (info.Unrestricted)
         {
-            return new ModuleAccess(version, PluginCapabilities.Unrestricted, Sandbox: null);
+            return new ModuleAccess(info.Version, PluginCapabilities.Unrestricted, Sandbox: null);
         }
 
-        if (Member(info, "capabilities") is not { ValueKind: JsonValueKind.Object } granted)
+        if (info.Capabilities is not ModuleCapabilitiesReader granted)
         {
             return null;
         }
 
         var capabilities = new PluginCapabilities
         {
-            Documents = Names("documents"),
-            Commands = Names("commands"),
-            Store = Names("store"),
-            Remote = Names("remote"),
-            Options = Names("options"),
-            Health = Flag("health"),
-            Progress = Flag("progress"),
-            ClusterLog = Flag("cluster_log"),
-            Rados = Flag("rados"),
-            RadosWrite = Flag("rados_write"),
-            CallRoutes = Flag("call_routes"),
+            Documents = [.. granted.Documents],
+            Commands = [.. granted.Commands],
+            Store = [.. granted.Store],
+            Remote = [.. granted.Remote],
+            Options = [.. granted.Options],
+            Health = granted.Health,
+            Progress = granted.Progress,
+            ClusterLog = granted.ClusterLog,
+            Rados = granted.Rados,
+            RadosWrite = granted.RadosWrite,
+            CallRoutes = granted.CallRoutes,
         };
-        var declared = Member(Member(info, "sandbox") ?? default, "declared");
-        return new ModuleAccess(version, capabilities, declared is { } sandbox ? new SandboxReader([]).Read(sandbox) : null);
-
-        bool Flag(string name) => Member(granted, name) is { ValueKind: JsonValueKind.True };
-
-        ImmutableArray<string> Names(string name) => Member(granted, name) is { ValueKind: JsonValueKind.Array } list
-            ? [.. list.EnumerateArray().Select(static entry => entry.ToString())]
-            : [];
+        var sandbox = info.Sandbox?.Declared is { } declared ? new SandboxReader([]).Read(declared) : null;
+        return new ModuleAccess(info.Version, capabilities, sandbox);
     }
 
     /// <summary>One line for each capability that the other version lacks, such as <c>commands: osd set</c>.</summary>
@@ -86,11 +79,6 @@ public sealed record ModuleAccess(string Version, PluginCapabilities Capabilitie
             : PluginSandbox.Widening(other.Sandbox, Sandbox).Select(static grant => ModuleText.OneLine($"sandbox: {grant}"));
         return [.. CapabilitiesBeyond(other), .. sandbox];
     }
-
-    private static JsonElement? Member(JsonElement json, string name) =>
-        json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null
-            ? value
-            : null;
 
     private static IEnumerable<string> Beyond(string capability, ImmutableArray<string> entries, Func<string, bool> isCovered) =>
         entries.Where(entry => !isCovered(entry)).Select(entry => $"{capability}: {entry}");

@@ -1,5 +1,5 @@
 using System.Text;
-using System.Text.Json.Nodes;
+using MgrPlatform.Contract.Replies;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Catalog;
 
@@ -36,24 +36,20 @@ public sealed record PackageReport(PluginManifest Manifest, string Sha256, Packa
         return text.ToString().TrimEnd('\n');
     }
 
-    public JsonObject ToJson() => new()
+    public PackageReportData ToData() => new()
     {
-        ["name"] = Manifest.Name,
-        ["version"] = Manifest.Version,
-        ["description"] = Manifest.Description,
-        ["language"] = Language,
-        ["sha256"] = Sha256,
-        ["signed"] = Signer.IsSigned,
-        ["signer"] = Signer.Name,
-        ["requires"] = List(Manifest.Requires.Describe()),
-        ["capabilities"] = List(Capabilities),
-        ["sandbox"] = Manifest.Sandbox?.ToJson(),
-        ["difference"] = Difference is null
-            ? null
-            : new JsonObject { ["from"] = Difference.From, ["added"] = List(Difference.Added), ["removed"] = List(Difference.Removed) },
+        Name = Manifest.Name,
+        Version = Manifest.Version,
+        Description = Manifest.Description,
+        Language = Language,
+        Sha256 = Sha256,
+        Signed = Signer.IsSigned,
+        Signer = Signer.Name,
+        Requires = [.. Manifest.Requires.Describe()],
+        Capabilities = [.. Capabilities],
+        Sandbox = Manifest.Sandbox?.ToElement(),
+        Difference = Difference is null ? null : new() { From = Difference.From, Added = Difference.Added, Removed = Difference.Removed },
     };
-
-    private static JsonArray List(IEnumerable<string> lines) => new([.. lines.Select(static line => (JsonNode)line)]);
 
     private static void Append(StringBuilder text, string label, IEnumerable<string> values)
     {

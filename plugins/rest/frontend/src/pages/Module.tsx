@@ -5,20 +5,21 @@ import { useChange } from '../parts/Change';
 import { Problem } from '../parts/Notes';
 import { Spark } from '../parts/Plot';
 import { TimeRange, useHistory } from '../parts/TimeRange';
+import type { ModuleStatus } from '../replies';
 import { ModuleActions } from './ModuleActions';
 import { changesOf } from './moduleChanges';
-import { ModuleInterfaces, type Interfaces } from './ModuleInterfaces';
+import { ModuleInterfaces, type ModuleDetails } from './ModuleInterfaces';
 import { ModuleJobs } from './ModuleJobs';
 import { ModuleLog } from './ModuleLog';
 import { ModuleMetrics } from './ModuleMetrics';
-import { FIGURES, problemOf, State, valueOf, type ModuleStatus } from './Modules';
+import { FIGURES, problemOf, State, valueOf } from './Modules';
 import { ModuleSchedules } from './ModuleSchedules';
-import { ModuleTrust, type ModuleInfo } from './ModuleTrust';
+import { ModuleTrust } from './ModuleTrust';
 import { Options } from './Options';
 
 export function Module({ name }: { name: string }) {
   const [modules, problem] = useLive<ModuleStatus[]>('module', 2, ['changed']);
-  const [info] = useLive<ModuleInfo & Interfaces>(`module/${name}`, 5, ['changed']);
+  const [info] = useLive<ModuleDetails>(`module/${name}`, 5, ['changed']);
   const [history, range] = useHistory<History>(`module/${name}/history`);
   const [ask, dialog] = useChange();
   const { read_only: isReadOnly } = useContext(SessionContext);

@@ -1,14 +1,10 @@
 import type { ComponentChildren } from 'preact';
 import { linkToPage, type Page } from '../pageModel';
+import type { ModuleInfo } from '../replies';
 import { linkTo } from './Commands';
 
-/** The parts of a module's details that tell how it is used. */
-export interface Interfaces {
-  address?: string;
-  pages?: Page[];
-  commands?: { cmd: string; desc: string }[];
-  routes?: { method: string; path: string; desc: string; perm: string }[];
-}
+/** The reply of 'module info', with the members that rest adds. */
+export interface ModuleDetails extends ModuleInfo { address: string; pages: Page[] }
 
 const OPEN_UP_TO = 8;
 
@@ -23,7 +19,7 @@ function List({ title, children }: { title: string; children: ComponentChildren[
   );
 }
 
-export function ModuleInterfaces({ module, info }: { module: string; info: Interfaces }) {
+export function ModuleInterfaces({ module, info }: { module: string; info: ModuleDetails }) {
   const { address, pages = [], commands = [], routes = [] } = info;
   const root = new URL(`../api/v2/module/${module}/routes`, location.href).pathname;
   // A module chooses its address, which could be a javascript: URL.

@@ -5,11 +5,12 @@ import { useLive } from '../hooks';
 import { HostContext } from '../moduleHost';
 import { inputsOf, linkToPage, pageId, setInputs, type Page, type PagesByModule, type Section } from '../pageModel';
 import { Problem } from '../parts/Notes';
+import type { ModuleStatus } from '../replies';
 import { SuggestionsContext, useSuggestions } from '../suggestions';
 import { CommandForm, Field, valuesOf } from './CommandForm';
 import { ModuleJobs } from './ModuleJobs';
 import { NamedMetric } from './ModuleMetrics';
-import { State, type ModuleStatus } from './Modules';
+import { State } from './Modules';
 import { callOf, OutputSection, useOutputs } from './PageOutput';
 
 interface Props { module: string; page: Page; commands: Command[]; inputs: Values }

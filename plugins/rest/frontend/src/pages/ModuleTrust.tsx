@@ -1,17 +1,5 @@
 import type { ComponentChildren } from 'preact';
-
-type Capabilities = Record<string, string[] | boolean>;
-
-/** The parts of 'module info' that tell how far a module is trusted. */
-export interface ModuleInfo {
-  description?: string;
-  /** A sentence for a module without a manifest. */
-  capabilities?: Capabilities | string;
-  package?: {
-    version: string; signed: boolean | null; signer: string | null; previous_version: string | null; rollback_needs?: string[] | null;
-  } | null;
-  sandbox?: { confined: boolean; summary: string; grants: string[]; not_enforced: string[] };
-}
+import type { ModuleCapabilities, ModuleInfo, ModuleSandbox } from '../replies';
 
 const CAPABILITIES: Record<string, string> = {
   documents: 'Reads', commands: 'Sends', store: 'Stores keys', remote: 'Calls', options: 'Uses the options of',
@@ -19,7 +7,7 @@ const CAPABILITIES: Record<string, string> = {
   call_routes: "Calls other modules' routes",
   rados: "Connects with librados, using the manager's key unless it is sandboxed, observed or has its own key",
   rados_write: 'Writes with librados, using its own key for the pools and paths that the operator has chosen',
-};
+} satisfies Record<keyof ModuleCapabilities, string>;
 
 function Fact({ title, children }: { title: string; children: ComponentChildren }) {
   return <><dt>{title}</dt><dd>{children}</dd></>;
@@ -35,7 +23,7 @@ function signerOf({ package: installed }: ModuleInfo): string {
   return installed.signed === false ? 'None: the package is not signed' : 'Unknown: no trusted key verifies the package';
 }
 
-function Granted({ capabilities }: { capabilities: Capabilities | string }) {
+function Granted({ capabilities }: { capabilities: ModuleCapabilities | string }) {
   if (typeof capabilities === 'string') {
     return <span class="badge warn">unrestricted: it has no manifest</span>;
   }
@@ -45,7 +33,7 @@ function Granted({ capabilities }: { capabilities: Capabilities | string }) {
   ))}</>;
 }
 
-function Sandbox({ sandbox }: { sandbox: NonNullable<ModuleInfo['sandbox']> }) {
+function Sandbox({ sandbox }: { sandbox: ModuleSandbox }) {
   return (
     <>
       <span class={`badge ${sandbox.confined && sandbox.not_enforced.length === 0 ? 'good' : 'warn'}`}>{sandbox.summary}</span>

@@ -6,13 +6,9 @@ import { LongList } from '../parts/LongList';
 import { Problem } from '../parts/Notes';
 import { Spark } from '../parts/Plot';
 import { TimeRange, useHistory } from '../parts/TimeRange';
+import type { ModuleStatus } from '../replies';
 
 type Figure = 'cpu_percent' | 'rss_bytes' | 'calls_per_s' | 'latency_p99_ms' | 'restarts';
-
-export interface ModuleStatus extends Partial<Record<Figure, number>> {
-  name: string; version: string; language: string; state: string; mode: string; reason: string; runs: number;
-  condition: string; explanation: string; source: string; source_note: string;
-}
 
 const orUnknown = (format: Format) => (value?: number) => (value === undefined ? 'unknown' : format(value));
 
@@ -41,7 +37,8 @@ export function State({ module }: { module: ModuleStatus }) {
 }
 
 /** The list has no rates; they are of the last ten seconds. */
-export const valueOf = (module: ModuleStatus, figure: Figure, history?: History) => module[figure] ?? history?.series[figure]?.at(-1);
+export const valueOf = (module: ModuleStatus, figure: Figure, history?: History) => (
+  figure === 'calls_per_s' ? history?.series[figure]?.at(-1) : module[figure]);
 
 function Figures({ module, history, range = 1 }: { module: ModuleStatus; history?: History; range?: number }) {
   return <>{FIGURES.map(([figure, , format, floor]) => (

@@ -3,10 +3,7 @@ import { get, type Values } from '../api';
 import { argumentsOf } from '../commandModel';
 import { readSettled, type Message } from '../outcome';
 import type { Ask } from '../parts/Change';
-import type { ModuleStatus } from './Modules';
-import type { ModuleInfo } from './ModuleTrust';
-
-type Installed = NonNullable<ModuleInfo['package']>;
+import type { ModulePackage, ModuleStatus } from '../replies';
 
 const EFFECTS: Record<string, string | undefined> = {
   grant: 'That version has more access than the present one.',
@@ -24,7 +21,7 @@ async function readState(name: string, wanted: string): Promise<Message> {
   return { text: text.trim(), mood: module?.state === 'failed' ? 'bad' : 'warn' };
 }
 
-function askRollback(ask: Ask, module: string, { version, previous_version: previous, rollback_needs: needs }: Installed): void {
+function askRollback(ask: Ask, module: string, { version, previous_version: previous, rollback_needs: needs }: ModulePackage): void {
   const flags = needs ?? [];
   // The page may be out of date, and must not undo a version that it does not show.
   const values: Values = { module, ...Object.fromEntries(flags.map((flag) => [flag, true])), from: version };
@@ -38,7 +35,7 @@ function askRollback(ask: Ask, module: string, { version, previous_version: prev
 }
 
 /** By the title of the button. */
-export function changesOf(ask: Ask, { name, state }: ModuleStatus, installed?: Installed | null): Record<string, () => void> {
+export function changesOf(ask: Ask, { name, state }: ModuleStatus, installed?: ModulePackage | null): Record<string, () => void> {
   // The console stops together with rest, so it cannot read that state.
   const switchTo = (prefix: string, wanted: string) => () => (
     ask(prefix, { module: name }, { readResult: name === 'rest' ? undefined : () => readState(name, wanted) }));
