@@ -39,15 +39,15 @@ class AsgiServer:
     def __init__(self, application: Callable[..., Any], module: Any, path: str):
         self._application = application
         self._module = module
-        self._loop = event_loop.current()
+        self._loop = event_loop.current().loop
         self._lifespan = Lifespan(application, module, path)
-        self._exchanges: set[_Exchange] = set()
+        self._exchanges: set[_Exchange] = set()  # The loop has only weak references to their tasks.
 
     def run(self, ready: Callable[[], None]) -> None:
         self._lifespan.run(ready)
 
     def handle(self, request: MountedRequest) -> None:
-        self._loop.start(lambda: self._call(request), request.create_context())
+        self._loop.call_soon_threadsafe(self._begin, request, context=request.create_context())
 
     def stop(self) -> None:
         """Cancels the requests and background tasks that are left, and ends the lifespan."""
@@ -56,11 +56,15 @@ class AsgiServer:
                 exchange.cancel_task()
 
         with contextlib.suppress(RuntimeError):  # The loop is closed.
-            self._loop.loop.call_soon_threadsafe(cancel_all)
+            self._loop.call_soon_threadsafe(cancel_all)
         self._lifespan.stop()
 
+    def _begin(self, request: MountedRequest) -> None:
+        """The task reports its own failures, so it needs none of the callbacks that would cost the loop another iteration."""
+        asyncio.Task(self._call(request), loop=self._loop)
+
     async def _call(self, request: MountedRequest) -> None:
-        exchange = _Exchange(request, self._loop.loop)
+        exchange = _Exchange(request, self._loop)
         self._exchanges.add(exchange)
         try:
             if request.call.is_wanted:
