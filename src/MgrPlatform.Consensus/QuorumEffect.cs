@@ -9,12 +9,8 @@ namespace MgrPlatform.Consensus;
 /// that depends on a durable write is emitted only after <see cref="QuorumInput.Stored"/> confirms that write, so a driver cannot
 /// send a message too early.
 /// </summary>
-public abstract record QuorumEffect
+public closed record QuorumEffect
 {
-    private QuorumEffect()
-    {
-    }
-
     /// <summary>Queues a message for a peer. Messages may be lost, but messages to one peer must not be reordered.</summary>
     public sealed record Send(string Address, QuorumMessage Message) : QuorumEffect;
 

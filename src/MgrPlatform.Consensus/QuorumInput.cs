@@ -5,12 +5,8 @@ using MgrPlatform.Consensus.Store;
 namespace MgrPlatform.Consensus;
 
 /// <summary>An event that the driver delivers to <see cref="QuorumMachine"/>.</summary>
-public abstract record QuorumInput
+public closed record QuorumInput
 {
-    private QuorumInput()
-    {
-    }
-
     /// <summary>Loads the state from the store and starts probing. It must be the first input and is delivered once.</summary>
     /// <param name="Hints">Addresses to probe besides those of the monmap.</param>
     public sealed record Started(IReadOnlyList<string> Hints) : QuorumInput;

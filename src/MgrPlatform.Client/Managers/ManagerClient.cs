@@ -227,49 +227,36 @@ public sealed partial class ManagerClient : IAsyncDisposable
 
     private void Execute(ManagerClientEffect effect)
     {
-        switch (effect)
+        Action action = effect switch
         {
-            case ManagerClientEffect.Open wanted:
-                Open(wanted);
-                break;
-            case ManagerClientEffect.Close closed:
-                if (_open.Remove(closed.Connection, out var gone))
-                {
-                    gone.Close("no longer needed");
-                }
+            ManagerClientEffect.Open wanted => () => Open(wanted),
+            ManagerClientEffect.Close closed => () => Close(closed.Connection),
+            ManagerClientEffect.Send sent => () => Send(sent.Connection, sent.Message, sent.TransactionId),
+            ManagerClientEffect.Introduce introduce => () => Introduce(introduce.Connection),
+            ManagerClientEffect.Report report => () => Report(report),
+            ManagerClientEffect.SendClose goodbye => () =>
+                Send(goodbye.Connection, new MMgrClose(_introduction?.DaemonName ?? "", _introduction?.ServiceName ?? ""), 0),
+            ManagerClientEffect.RefreshTickets => () => _monitors.Credentials.RefreshTickets(),
+            ManagerClientEffect.Replied replied => () => _questions.GetValueOrDefault(replied.Id)?.TrySetResult(replied.Result),
+            ManagerClientEffect.SessionChanged { Manager: { } manager } => () => Log.SessionOpened(_logger, manager),
+            ManagerClientEffect.SessionChanged => () => Log.SessionLost(_logger),
+        };
+        action();
+    }
 
-                break;
-            case ManagerClientEffect.Send sent:
-                Send(sent.Connection, sent.Message, sent.TransactionId);
-                break;
-            case ManagerClientEffect.Introduce introduce:
-                _reports = new ReportSession();
-                _introduction = _reporter!.Introduce();
-                Send(introduce.Connection, _introduction, 0);
-                break;
-            case ManagerClientEffect.Report report:
-                Report(report);
-                break;
-            case ManagerClientEffect.SendClose goodbye:
-                Send(goodbye.Connection, new MMgrClose(_introduction?.DaemonName ?? "", _introduction?.ServiceName ?? ""), 0);
-                break;
-            case ManagerClientEffect.RefreshTickets:
-                _monitors.Credentials.RefreshTickets();
-                break;
-            case ManagerClientEffect.Replied replied:
-                if (_questions.TryGetValue(replied.Id, out var asker))
-                {
-                    asker.TrySetResult(replied.Result);
-                }
-
-                break;
-            case ManagerClientEffect.SessionChanged { Manager: { } manager }:
-                Log.SessionOpened(_logger, manager);
-                break;
-            case ManagerClientEffect.SessionChanged:
-                Log.SessionLost(_logger);
-                break;
+    private void Close(int connection)
+    {
+        if (_open.Remove(connection, out var gone))
+        {
+            gone.Close("no longer needed");
         }
+    }
+
+    private void Introduce(int connection)
+    {
+        _reports = new ReportSession();
+        _introduction = _reporter!.Introduce();
+        Send(connection, _introduction, 0);
     }
 
     private void Open(ManagerClientEffect.Open wanted) => _open[wanted.Connection] = _endpoint.Connect(

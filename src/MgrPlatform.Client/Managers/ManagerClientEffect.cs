@@ -6,12 +6,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Managers;
 
 /// <summary>An action that a <see cref="ManagerClientMachine"/> requests from its driver. Effects must be performed in order.</summary>
-public abstract record ManagerClientEffect
+public closed record ManagerClientEffect
 {
-    private ManagerClientEffect()
-    {
-    }
-
     public sealed record Open(int Connection, EntityAddressVector Addresses) : ManagerClientEffect;
 
     public sealed record Close(int Connection) : ManagerClientEffect;

@@ -5,12 +5,8 @@ using MgrPlatform.Wire.Messages;
 namespace MgrPlatform.Client.Managers;
 
 /// <summary>An event that the driver delivers to a <see cref="ManagerClientMachine"/>.</summary>
-public abstract record ManagerClientInput
+public closed record ManagerClientInput
 {
-    private ManagerClientInput()
-    {
-    }
-
     public sealed record TimePassed : ManagerClientInput;
 
     public sealed record MapChanged(MgrMap Map) : ManagerClientInput;

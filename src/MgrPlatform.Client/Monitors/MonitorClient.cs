@@ -314,54 +314,46 @@ public sealed partial class MonitorClient : IAsyncDisposable
 
     private void Execute(MonitorClientEffect effect)
     {
-        switch (effect)
+        Action action = effect switch
         {
-            case MonitorClientEffect.Open wanted:
-                _links.Open(wanted, _options);
-                break;
-            case MonitorClientEffect.Close closed:
-                _links.Close(closed.Connection);
-                break;
-            case MonitorClientEffect.Send sent:
-                _links.Send(sent);
-                break;
-            case MonitorClientEffect.Connected:
-                _connected.TrySetResult();
-                break;
-            case MonitorClientEffect.Failed failed:
-                Log.Refused(_logger, failed.Text);
-                _connected.TrySetException(new ClientException(failed.Errno, failed.Text));
-                End(new ClientException(failed.Errno, failed.Text));
-                break;
-            case MonitorClientEffect.Reload:
-                _reloader.Start();
-                break;
-            case MonitorClientEffect.KeyChanged changed:
-                _options = _options with { Key = changed.Key };
-                break;
-            case MonitorClientEffect.Replied replied:
-                Reply(replied.Id, replied);
-                break;
-            case MonitorClientEffect.VersionReceived replied:
-                Reply(replied.Id, replied);
-                break;
-            case MonitorClientEffect.TicketsChanged changed:
-                Credentials.Take(changed);
-                break;
-            case MonitorClientEffect.RotatingKeysChanged changed:
-                Credentials.Take(changed);
-                break;
-            case MonitorClientEffect.Noted noted when noted.Text != _noted:
-                _noted = noted.Text;
-                Log.Noted(_logger, noted.Text);
-                break;
-            case MonitorClientEffect.Noted:
-                break; // Every round of the hunt repeats the notice, so log it only once.
-            case MonitorClientEffect.Happened happened:
-                Record(happened.Event);
-                _listeners.Post(happened.Event);
-                break;
+            MonitorClientEffect.Open wanted => () => _links.Open(wanted, _options),
+            MonitorClientEffect.Close closed => () => _links.Close(closed.Connection),
+            MonitorClientEffect.Send sent => () => _links.Send(sent),
+            MonitorClientEffect.Connected => () => _connected.TrySetResult(),
+            MonitorClientEffect.Failed failed => () => Fail(failed),
+            MonitorClientEffect.Reload => () => _reloader.Start(),
+            MonitorClientEffect.KeyChanged changed => () => _options = _options with { Key = changed.Key },
+            MonitorClientEffect.Replied replied => () => Reply(replied.Id, replied),
+            MonitorClientEffect.VersionReceived replied => () => Reply(replied.Id, replied),
+            MonitorClientEffect.TicketsChanged changed => () => Credentials.Take(changed),
+            MonitorClientEffect.RotatingKeysChanged changed => () => Credentials.Take(changed),
+            MonitorClientEffect.Noted noted => () => LogNotice(noted.Text),
+            MonitorClientEffect.Happened happened => () => Announce(happened.Event),
+        };
+        action();
+    }
+
+    private void Fail(MonitorClientEffect.Failed failed)
+    {
+        Log.Refused(_logger, failed.Text);
+        _connected.TrySetException(new ClientException(failed.Errno, failed.Text));
+        End(new ClientException(failed.Errno, failed.Text));
+    }
+
+    private void LogNotice(string text)
+    {
+        // Every round of the hunt repeats the notice, so log it only once.
+        if (text != _noted)
+        {
+            _noted = text;
+            Log.Noted(_logger, text);
         }
+    }
+
+    private void Announce(MonitorEvent what)
+    {
+        Record(what);
+        _listeners.Post(what);
     }
 
     private void Reply(ulong id, MonitorClientEffect reply)

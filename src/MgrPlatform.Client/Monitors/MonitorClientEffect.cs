@@ -8,12 +8,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>An action that a <see cref="MonitorClientMachine"/> requests from its driver. Effects must be performed in order.</summary>
-public abstract record MonitorClientEffect
+public closed record MonitorClientEffect
 {
-    private MonitorClientEffect()
-    {
-    }
-
     /// <param name="Earlier">The previous tickets, which let the client keep its global ID. Null on the first connection.</param>
     public sealed record Open(int Connection, EntityAddress Address, AuthMethod Method, ClientTickets? Earlier) : MonitorClientEffect;
 

@@ -8,12 +8,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>An event that the driver delivers to a <see cref="MonitorClientMachine"/>.</summary>
-public abstract record MonitorClientInput
+public closed record MonitorClientInput
 {
-    private MonitorClientInput()
-    {
-    }
-
     public sealed record Started : MonitorClientInput;
 
     /// <summary>The time in <see cref="MonitorClientMachine.NextWake"/> was reached. It is harmless at any other time.</summary>

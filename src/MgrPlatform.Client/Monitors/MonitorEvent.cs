@@ -11,12 +11,8 @@ namespace MgrPlatform.Client.Monitors;
 /// <summary>
 /// An update from the monitors or a change of the session, delivered in order. Each map is newer than the previous one of its kind.
 /// </summary>
-public abstract record MonitorEvent
+public closed record MonitorEvent
 {
-    private MonitorEvent()
-    {
-    }
-
     public sealed record MonMapChanged(MonMap Map) : MonitorEvent;
 
     /// <summary>A new manager map. A monitor sends a map of epoch 0 to notify a manager that it is not registered.</summary>

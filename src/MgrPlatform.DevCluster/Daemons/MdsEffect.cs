@@ -4,12 +4,8 @@ using MgrPlatform.Wire.Maps.Fs;
 namespace MgrPlatform.DevCluster.Daemons;
 
 /// <summary>An effect of a recorded metadata server's state machine.</summary>
-internal abstract record MdsEffect
+internal closed record MdsEffect
 {
-    private MdsEffect()
-    {
-    }
-
     public sealed record Beacon(ulong Sequence, ulong Epoch, MdsState State, CompatSet Compat) : MdsEffect;
 
     /// <summary>Its state in the map has changed.</summary>

@@ -3,12 +3,8 @@ using MgrPlatform.Wire.Maps.Fs;
 namespace MgrPlatform.DevCluster.Daemons;
 
 /// <summary>An input to the state machine of a recorded metadata server.</summary>
-internal abstract record MdsInput
+internal closed record MdsInput
 {
-    private MdsInput()
-    {
-    }
-
     /// <summary>The map of its file system, or an otherwise empty map if it has none.</summary>
     public sealed record MapSeen(MdsMap Map) : MdsInput;
 

@@ -3,12 +3,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.DevCluster.Daemons;
 
 /// <summary>An effect of a recorded OSD's state machine.</summary>
-internal abstract record OsdEffect
+internal closed record OsdEffect
 {
-    private OsdEffect()
-    {
-    }
-
     /// <summary>Asks to be marked up.</summary>
     public sealed record Boot(uint Epoch) : OsdEffect;
 

@@ -3,12 +3,8 @@ using MgrPlatform.Wire.Maps.Osd;
 namespace MgrPlatform.DevCluster.Daemons;
 
 /// <summary>An input to the state machine of a recorded OSD.</summary>
-internal abstract record OsdInput
+internal closed record OsdInput
 {
-    private OsdInput()
-    {
-    }
-
     public sealed record MapSeen(OsdMap Map) : OsdInput;
 
     /// <summary>A new monitor session has opened. Messages that were sent in the previous one may be lost.</summary>

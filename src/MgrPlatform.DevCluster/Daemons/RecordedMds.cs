@@ -158,24 +158,32 @@ public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
             _isActive = machine.IsActive;
             foreach (var effect in effects)
             {
-                switch (effect)
+                await ExecuteAsync(link, effect);
+                if (effect is MdsEffect.Ended ended)
                 {
-                    case MdsEffect.Beacon beacon:
-                        await link.Monitors.SendAsync(Message(link, beacon));
-                        break;
-                    case MdsEffect.Moved moved:
-                        Log.Moved(_logger, _name, moved.State);
-                        _known.TrySetResult();
-                        break;
-                    case MdsEffect.Ended ended:
-                        return (ended.Reason, ended.Restarts);
-                    default:
-                        throw new InvalidOperationException($"a metadata server does not know {effect.GetType().Name}");
+                    return (ended.Reason, ended.Restarts);
                 }
             }
         }
 
         return ("stopped", false);
+    }
+
+    private async Task ExecuteAsync(DaemonLink link, MdsEffect effect)
+    {
+        Func<Task> action = effect switch
+        {
+            MdsEffect.Beacon beacon => async () => await link.Monitors.SendAsync(Message(link, beacon)),
+            MdsEffect.Moved moved => async () => OnMoved(moved),
+            MdsEffect.Ended => static () => Task.CompletedTask, // The caller ends its loop.
+        };
+        await action();
+    }
+
+    private void OnMoved(MdsEffect.Moved moved)
+    {
+        Log.Moved(_logger, _name, moved.State);
+        _known.TrySetResult();
     }
 
     private MMDSBeacon Message(DaemonLink link, MdsEffect.Beacon beacon) => new()

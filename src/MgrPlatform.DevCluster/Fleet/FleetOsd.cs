@@ -173,31 +173,23 @@ internal sealed partial class FleetOsd : ISimulatedOsd
     private void Execute(OsdEffect effect)
     {
         var map = _fleet.AppliedMap;
-        switch (effect)
+        Action? action = effect switch
         {
-            case OsdEffect.Boot when Link.Monitor is not { IsReady: true }:
-                break; // The machine boots again when a session opens.
-            case OsdEffect.Boot:
-                LogBoot(_fleet.Logger, Id, map.Epoch);
-                Send(Boot(map));
-                break;
-            case OsdEffect.MarkMeDown down:
-                Send(new MOSDMarkMeDown(down.Epoch, map.Client.Fsid, Id, Addresses, down.Epoch, RequestAck: true, DownAndDead: true));
-                break;
-            case OsdEffect.Beacon beacon:
-                Send(Beacon(beacon.Epoch));
-                break;
-            case OsdEffect.Created created:
-                Send(new MOSDPGCreated(created.Epoch, created.Pg));
-                break;
-            case OsdEffect.Noted noted:
-                LogNote(_fleet.Logger, Id, noted.Text);
-                break;
-            case OsdEffect.Ended ended:
-                End(ended.Reason);
-                break;
-            default:
-                throw new InvalidOperationException($"unknown OSD effect {effect.GetType().Name}");
+            OsdEffect.Boot when Link.Monitor is not { IsReady: true } => null, // The machine boots again when a session opens.
+            OsdEffect.Boot => SendBoot,
+            OsdEffect.MarkMeDown down => () =>
+                Send(new MOSDMarkMeDown(down.Epoch, map.Client.Fsid, Id, Addresses, down.Epoch, RequestAck: true, DownAndDead: true)),
+            OsdEffect.Beacon beacon => () => Send(Beacon(beacon.Epoch)),
+            OsdEffect.Created created => () => Send(new MOSDPGCreated(created.Epoch, created.Pg)),
+            OsdEffect.Noted noted => () => LogNote(_fleet.Logger, Id, noted.Text),
+            OsdEffect.Ended ended => () => End(ended.Reason),
+        };
+        action?.Invoke();
+
+        void SendBoot()
+        {
+            LogBoot(_fleet.Logger, Id, map.Epoch);
+            Send(Boot(map));
         }
     }
 

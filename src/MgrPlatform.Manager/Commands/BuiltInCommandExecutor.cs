@@ -38,31 +38,29 @@ internal sealed class BuiltInCommandExecutor(
         }
 
         var result = reply.Result;
-        foreach (var effect in reply.Effects.Where(static effect => effect is not BuiltInEffect.Send))
+        foreach (var effect in reply.Effects)
         {
-            switch (effect)
+            result = effect switch
             {
-                case BuiltInEffect.AskMonitors ask:
-                    result = await askMonitors(ask.Command, cancellationToken);
-                    result = result with
-                    {
-                        Output = (byte[])[.. ask.Output.Span, .. result.Output.Span],
-                        Status = ask.IsSilent && result.IsSuccess ? "" : result.Status,
-                    };
-                    break;
-                case BuiltInEffect.FetchMonitorOptions fetch:
-                    if (await fetchMonitorOptions(fetch.Monitor, cancellationToken) is { } options)
-                    {
-                        result = BuiltInCommands.Reply(admitted.Command, context(pgs.Map) with { OptionsOf = (_, _) => options })?.Result;
-                    }
-
-                    break;
-                default:
-                    throw new InvalidOperationException($"the manager does not know {effect.GetType().Name}");
-            }
+                BuiltInEffect.Send => result, // These were sent together, above.
+                BuiltInEffect.AskMonitors ask => await AskMonitorsAsync(ask, cancellationToken),
+                BuiltInEffect.FetchMonitorOptions fetch => await fetchMonitorOptions(fetch.Monitor, cancellationToken) is { } options
+                    ? BuiltInCommands.Reply(admitted.Command, context(pgs.Map) with { OptionsOf = (_, _) => options })?.Result
+                    : result,
+            };
         }
 
         return result ?? throw new InvalidOperationException($"'{request.Prefix}' has neither an answer nor an effect that brings one");
+    }
+
+    private async Task<CommandResult> AskMonitorsAsync(BuiltInEffect.AskMonitors ask, CancellationToken cancellationToken)
+    {
+        var result = await askMonitors(ask.Command, cancellationToken);
+        return result with
+        {
+            Output = (byte[])[.. ask.Output.Span, .. result.Output.Span],
+            Status = ask.IsSilent && result.IsSuccess ? "" : result.Status,
+        };
     }
 
     private void Send(BuiltInEffect.Send[] orders)

@@ -3,12 +3,8 @@ using MgrPlatform.Wire.Messages;
 namespace MgrPlatform.Manager.Commands;
 
 /// <summary>An action that a command requires in addition to its reply.</summary>
-public abstract record BuiltInEffect
+public closed record BuiltInEffect
 {
-    private BuiltInEffect()
-    {
-    }
-
     /// <summary>Send a message to an OSD, on each of its connections.</summary>
     public sealed record Send(int Osd, Message Message) : BuiltInEffect;
 

@@ -366,34 +366,36 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
 
     private async ValueTask ExecuteAsync(RoleEffect effect)
     {
-        switch (effect)
+        Func<Task> action = effect switch
         {
-            case RoleEffect.Send send:
-                await _monitors.SendLatestAsync(send.Beacon);
-                break;
-            case RoleEffect.Start start:
-                Log.Starting(_logger, _identity.ManagerId);
-                _starting = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-                _changing = BeginAsync(_changing, start.Map, _starting.Token);
-                break;
-            case RoleEffect.Stop stop:
-                Log.Stopping(_logger, _identity.ManagerId, stop.Reason);
-                await _starting!.CancelAsync();
-                _changing = EndAsync(_changing);
-                break;
-            case RoleEffect.RenewGlobalId:
-                await _monitors.RenewGlobalIdAsync();
-                break;
-            case RoleEffect.RunModules run:
-                Volatile.Write(ref _modules, run.Modules);
-                (_term ?? _next)?.Backend.SetEnabledModules(run.Modules);
-                break;
-            case RoleEffect.Available:
-                Log.Available(_logger, _identity.ManagerId);
-                break;
-            default:
-                throw new InvalidOperationException($"the manager does not know {effect.GetType().Name}");
-        }
+            RoleEffect.Send send => async () => await _monitors.SendLatestAsync(send.Beacon),
+            RoleEffect.Start start => async () => StartTerm(start),
+            RoleEffect.Stop stop => () => StopTermAsync(stop.Reason),
+            RoleEffect.RenewGlobalId => async () => await _monitors.RenewGlobalIdAsync(),
+            RoleEffect.RunModules run => async () => RunModules(run),
+            RoleEffect.Available => async () => Log.Available(_logger, _identity.ManagerId),
+        };
+        await action();
+    }
+
+    private void StartTerm(RoleEffect.Start start)
+    {
+        Log.Starting(_logger, _identity.ManagerId);
+        _starting = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
+        _changing = BeginAsync(_changing, start.Map, _starting.Token);
+    }
+
+    private async Task StopTermAsync(string reason)
+    {
+        Log.Stopping(_logger, _identity.ManagerId, reason);
+        await _starting!.CancelAsync();
+        _changing = EndAsync(_changing);
+    }
+
+    private void RunModules(RoleEffect.RunModules run)
+    {
+        Volatile.Write(ref _modules, run.Modules);
+        (_term ?? _next)?.Backend.SetEnabledModules(run.Modules);
     }
 
     /// <summary>Enters standby and prepares the next term in advance.</summary>

@@ -5,12 +5,8 @@ using MgrPlatform.Wire.Messages.Mgr;
 namespace MgrPlatform.Manager.Role;
 
 /// <summary>An action that a <see cref="RoleMachine"/> requests.</summary>
-public abstract record RoleEffect
+public closed record RoleEffect
 {
-    private RoleEffect()
-    {
-    }
-
     public sealed record Send(MMgrBeacon Beacon) : RoleEffect;
 
     /// <summary>Listen under a fresh nonce, subscribe, fetch keys, begin to run modules; then <see cref="RoleInput.Started"/>.</summary>

@@ -4,12 +4,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Role;
 
 /// <summary>An input to a <see cref="RoleMachine"/>.</summary>
-public abstract record RoleInput
+public closed record RoleInput
 {
-    private RoleInput()
-    {
-    }
-
     /// <summary>A monitor authenticated this manager under this global id.</summary>
     public sealed record Identified(ulong Gid) : RoleInput;
 

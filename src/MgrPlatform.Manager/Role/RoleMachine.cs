@@ -56,86 +56,84 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     /// <param name="now">From any beginning; never smaller than before.</param>
     public void Step(RoleInput input, TimeSpan now, ICollection<RoleEffect> effects)
     {
-        switch (input)
+        Action? action = input switch
         {
-            case RoleInput.Identified identified:
-                Identify(identified.Gid, now, effects);
-                break;
-            case RoleInput.MapChanged changed:
-                if (_map is null || changed.Map.Epoch >= _map.Epoch)
-                {
-                    _map = changed.Map;
-                    _modules.Inherit(changed.Map);
-                    Follow(now, effects);
-                }
+            RoleInput.Identified identified => () => Identify(identified.Gid, now, effects),
+            RoleInput.MapChanged changed when _map is null || changed.Map.Epoch >= _map.Epoch => () => OnMap(changed.Map, now, effects),
+            RoleInput.MapProblemChanged changed => () => OnMapProblem(changed.Problem, now, effects),
+            RoleInput.Dismissed when IsNamed && Role == ManagerRole.Active => () => OnDismissed(effects),
+            RoleInput.Started started => () => OnStarted(started.Addresses, now, effects),
+            RoleInput.Settled => () => OnSettled(now, effects),
+            RoleInput.Stopped when Role == ManagerRole.Stopping => () => OnStopped(now, effects),
+            RoleInput.CommandsChanged changed => () => _commands.Want(changed.Commands, now),
+            RoleInput.ModulesChanged changed => () => _modules.Want(changed.Modules, changed.Unknown),
+            RoleInput.ServicesChanged changed => () => OnServices(changed),
+            RoleInput.ClientsChanged changed => () => OnClients(changed),
+            RoleInput.Described described => () => _metadata = described.Metadata,
+            RoleInput.MetadataStored stored when stored.MapEpoch == MapEpoch => () => _commands.Confirm(stored.Metadata, _gid),
+            RoleInput.MonitorsKnown known => () => _takeTables = known.TakeTables,
+            RoleInput.Tick => () => Tick(now, effects),
 
-                break;
-            case RoleInput.MapProblemChanged changed:
-                _mapProblem = changed.Problem;
-                Follow(now, effects);
-                break;
-            case RoleInput.Dismissed when IsNamed && Role == ManagerRole.Active:
-                _map = null; // The map that names this manager is out of date, and a newer one will arrive.
-                Leave("the monitors report that this manager is not active", effects);
-                break;
-            case RoleInput.Dismissed:
-                break; // The map was quicker.
-            case RoleInput.Started started:
-                _isStarted = Role == ManagerRole.Starting;
-                _addresses = _isStarted ? started.Addresses : EntityAddressVector.Empty;
-                Advance(now, effects);
-                break;
-            case RoleInput.Settled:
-                _isSettled = Role is ManagerRole.Starting or ManagerRole.Active;
-                Advance(now, effects);
-                break;
-            case RoleInput.Stopped:
-                if (Role == ManagerRole.Stopping)
-                {
-                    if (IsReplaced)
-                    {
-                        _gid = 0;
-                        effects.Add(new RoleEffect.RenewGlobalId());
-                    }
+            // These arrived after the map or the role had already changed.
+            RoleInput.MapChanged or RoleInput.Dismissed or RoleInput.Stopped or RoleInput.MetadataStored => null,
+        };
+        action?.Invoke();
+    }
 
-                    Role = ManagerRole.Standby;
-                    Follow(now, effects);
-                }
+    private void OnMap(MgrMap map, TimeSpan now, ICollection<RoleEffect> effects)
+    {
+        _map = map;
+        _modules.Inherit(map);
+        Follow(now, effects);
+    }
 
-                break;
-            case RoleInput.CommandsChanged changed:
-                _commands.Want(changed.Commands, now);
-                break;
-            case RoleInput.ModulesChanged changed:
-                _modules.Want(changed.Modules, changed.Unknown);
-                break;
-            case RoleInput.ServicesChanged changed:
-                _hasNews |= changed.Services.Except(_services).Any();
-                _services = changed.Services;
-                break;
-            case RoleInput.ClientsChanged changed:
-                _hasNews |= changed.Clients.Except(_clients).Any();
-                _clients = changed.Clients;
-                break;
-            case RoleInput.Described described:
-                _metadata = described.Metadata;
-                break;
-            case RoleInput.MetadataStored stored:
-                if (stored.MapEpoch == MapEpoch)
-                {
-                    _commands.Confirm(stored.Metadata, _gid);
-                }
+    private void OnMapProblem(string? problem, TimeSpan now, ICollection<RoleEffect> effects)
+    {
+        _mapProblem = problem;
+        Follow(now, effects);
+    }
 
-                break;
-            case RoleInput.MonitorsKnown known:
-                _takeTables = known.TakeTables;
-                break;
-            case RoleInput.Tick:
-                Tick(now, effects);
-                break;
-            default:
-                throw new InvalidOperationException($"the role machine does not know {input.GetType().Name}");
+    private void OnDismissed(ICollection<RoleEffect> effects)
+    {
+        _map = null; // The map that names this manager is out of date, and a newer one will arrive.
+        Leave("the monitors report that this manager is not active", effects);
+    }
+
+    private void OnStarted(EntityAddressVector addresses, TimeSpan now, ICollection<RoleEffect> effects)
+    {
+        _isStarted = Role == ManagerRole.Starting;
+        _addresses = _isStarted ? addresses : EntityAddressVector.Empty;
+        Advance(now, effects);
+    }
+
+    private void OnSettled(TimeSpan now, ICollection<RoleEffect> effects)
+    {
+        _isSettled = Role is ManagerRole.Starting or ManagerRole.Active;
+        Advance(now, effects);
+    }
+
+    private void OnStopped(TimeSpan now, ICollection<RoleEffect> effects)
+    {
+        if (IsReplaced)
+        {
+            _gid = 0;
+            effects.Add(new RoleEffect.RenewGlobalId());
         }
+
+        Role = ManagerRole.Standby;
+        Follow(now, effects);
+    }
+
+    private void OnServices(RoleInput.ServicesChanged changed)
+    {
+        _hasNews |= changed.Services.Except(_services).Any();
+        _services = changed.Services;
+    }
+
+    private void OnClients(RoleInput.ClientsChanged changed)
+    {
+        _hasNews |= changed.Clients.Except(_clients).Any();
+        _clients = changed.Clients;
     }
 
     /// <summary>This manager's modules in the latest map.</summary>

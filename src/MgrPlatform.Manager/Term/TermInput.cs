@@ -3,12 +3,8 @@ using MgrPlatform.Client.Monitors;
 namespace MgrPlatform.Manager.Term;
 
 /// <summary>An input to the active manager's loop.</summary>
-internal abstract record TermInput
+internal closed record TermInput
 {
-    private TermInput()
-    {
-    }
-
     /// <summary>From now on the manager is active.</summary>
     public sealed record Begun : TermInput;
 

@@ -57,35 +57,38 @@ internal sealed class TermLoop(
 
     private async Task HandleAsync(TermInput input)
     {
-        switch (input)
+        Func<Task> action = input switch
         {
-            case TermInput.FromMonitor received:
-                maps.Apply(received.What, time.GetUtcNow());
-                break;
-            case TermInput.Begun:
-                maps.Begin(time.GetUtcNow());
-                _hasBegun.TrySetResult();
-                break;
-            case TermInput.OptionsChanged:
-                state.PublishConfig();
-                server.Configure(state.Config);
-                timer.SetPeriod(TermOptions.TickPeriod(state.Config));
-                break;
-            case TermInput.QueriesChanged:
-                server.SendChangedQueries();
-                break;
-            case TermInput.AllOsdsReported:
-                timer.PostTick(); // The first report to the monitors need not wait for the next tick.
-                break;
-            case TermInput.MetadataKnown known:
-                metadata.TakeMetadata(known);
-                break;
-            case TermInput.Tick when !cancellation.Token.IsCancellationRequested:
-                await tick.RunAsync(timer.Period, time.GetUtcNow());
-                timer.MarkHandled();
-                break;
-            default:
-                break;
+            TermInput.FromMonitor received => async () => maps.Apply(received.What, time.GetUtcNow()),
+            TermInput.Begun => async () => OnBegun(),
+            TermInput.OptionsChanged => async () => OnOptionsChanged(),
+            TermInput.QueriesChanged => async () => server.SendChangedQueries(),
+            TermInput.AllOsdsReported => async () => timer.PostTick(), // The first report to the monitors need not wait for a tick.
+            TermInput.MetadataKnown known => async () => metadata.TakeMetadata(known),
+            TermInput.Tick => TickAsync,
+        };
+        await action();
+    }
+
+    private void OnBegun()
+    {
+        maps.Begin(time.GetUtcNow());
+        _hasBegun.TrySetResult();
+    }
+
+    private void OnOptionsChanged()
+    {
+        state.PublishConfig();
+        server.Configure(state.Config);
+        timer.SetPeriod(TermOptions.TickPeriod(state.Config));
+    }
+
+    private async Task TickAsync()
+    {
+        if (!cancellation.Token.IsCancellationRequested)
+        {
+            await tick.RunAsync(timer.Period, time.GetUtcNow());
+            timer.MarkHandled();
         }
     }
 }

@@ -1,12 +1,8 @@
 namespace MgrPlatform.Messenger.Auth;
 
 /// <summary>The client's next action after a step of authentication.</summary>
-public abstract record ClientAuthStep
+public closed record ClientAuthStep
 {
-    private ClientAuthStep()
-    {
-    }
-
     /// <summary>Send this payload and wait for the server's reply.</summary>
     public sealed record Send(byte[] Payload) : ClientAuthStep;
 

@@ -3,12 +3,8 @@ using MgrPlatform.Wire.Handshake;
 namespace MgrPlatform.Messenger.Auth;
 
 /// <summary>The server's next action after a client's authentication message.</summary>
-public abstract record ServerAuthStep
+public closed record ServerAuthStep
 {
-    private ServerAuthStep()
-    {
-    }
-
     /// <summary>Send this payload and wait for the client's reply.</summary>
     public sealed record Send(byte[] Payload) : ServerAuthStep;
 

@@ -344,54 +344,52 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         var goOn = false;
         for (var i = 0; i < _effects.Count; i++)
         {
-            goOn |= await ActAsync(_effects[i]); // A decision appends to the list.
+            goOn |= _effects[i] is ConnectionEffect.SessionWanted;
+            await ActAsync(_effects[i]); // A decision appends to the list.
         }
 
         _effects.Clear();
         return goOn;
     }
 
-    private async ValueTask<bool> ActAsync(ConnectionEffect effect)
+    // This runs for every message, so it has no lambdas, which would allocate.
+    private ValueTask ActAsync(ConnectionEffect effect) => effect switch
     {
-        switch (effect)
+        ConnectionEffect.Delivered delivered => DeliverAsync(Owner!, delivered.Message),
+        ConnectionEffect.SessionWanted wanted => DecideAsync(wanted.Request),
+        ConnectionEffect.Ready ready => BecomeReadyAsync(Owner!, ready.Peer),
+        ConnectionEffect.SessionLost => Owner!.Handler.OnSessionLostAsync(Owner),
+        ConnectionEffect.Denied denied => OnDeniedAsync(denied),
+        ConnectionEffect.Refused refused => OnRefusedAsync(refused),
+        ConnectionEffect.WaitForPeer => YieldToPeerAsync(),
+        ConnectionEffect.KeepaliveAcknowledged => ValueTask.CompletedTask, // It only needs to update the time of the last input.
+    };
+
+    private async ValueTask OnDeniedAsync(ConnectionEffect.Denied denied)
+    {
+        if (context.Denials.ShouldReport(out var count))
         {
-            case ConnectionEffect.Delivered delivered:
-                await DeliverAsync(Owner!, delivered.Message);
-                return false;
-            case ConnectionEffect.SessionWanted wanted:
-                await DecideAsync(wanted.Request);
-                return true;
-            case ConnectionEffect.Ready ready:
-                await BecomeReadyAsync(Owner!, ready.Peer);
-                return false;
-            case ConnectionEffect.SessionLost:
-                await Owner!.Handler.OnSessionLostAsync(Owner);
-                return false;
-            case ConnectionEffect.Denied denied:
-                if (context.Denials.ShouldReport(out var count))
-                {
-                    Log.Denied(context.Logger, Remote, denied.Reason, count);
-                }
-
-                return false;
-            case ConnectionEffect.Refused { Kind: RefusalKind.Crowded } refused:
-                if (context.Crowds.ShouldReport(out var turnedAway))
-                {
-                    Log.Crowded(context.Logger, Remote, refused.Reason, turnedAway);
-                }
-
-                StopGracefully(new CloseReason(CloseKind.TooMany, refused.Reason));
-                return false;
-            case ConnectionEffect.WaitForPeer:
-                Stop(new CloseReason(CloseKind.Replaced, "connection race: the peer's connection wins"));
-                return false;
-            case ConnectionEffect.Refused refused:
-                StopGracefully(new CloseReason(LinkFailures.KindOf(refused.Kind), refused.Reason, refused.BadMethod));
-                return false;
-            default:
-                return false; // A keepalive acknowledgement only needs to update the time of the last input.
+            Log.Denied(context.Logger, Remote, denied.Reason, count);
         }
     }
+
+    private async ValueTask OnRefusedAsync(ConnectionEffect.Refused refused)
+    {
+        if (refused.Kind != RefusalKind.Crowded)
+        {
+            StopGracefully(new CloseReason(LinkFailures.KindOf(refused.Kind), refused.Reason, refused.BadMethod));
+            return;
+        }
+
+        if (context.Crowds.ShouldReport(out var turnedAway))
+        {
+            Log.Crowded(context.Logger, Remote, refused.Reason, turnedAway);
+        }
+
+        StopGracefully(new CloseReason(CloseKind.TooMany, refused.Reason));
+    }
+
+    private async ValueTask YieldToPeerAsync() => Stop(new CloseReason(CloseKind.Replaced, "connection race: the peer's connection wins"));
 
     private async ValueTask DeliverAsync(PeerConnection connection, IncomingMessage message)
     {

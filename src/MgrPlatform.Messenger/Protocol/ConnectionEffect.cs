@@ -4,12 +4,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Messenger.Protocol;
 
 /// <summary>An event that a connection machine reports to its driver, in addition to the bytes that it writes.</summary>
-public abstract record ConnectionEffect
+public closed record ConnectionEffect
 {
-    private ConnectionEffect()
-    {
-    }
-
     /// <summary>
     /// Server only: the driver must decide on the client's session request and call <c>ApplyDecision</c>. No input is read until then.
     /// </summary>

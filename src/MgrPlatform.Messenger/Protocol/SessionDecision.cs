@@ -1,12 +1,8 @@
 namespace MgrPlatform.Messenger.Protocol;
 
 /// <summary>The server's decision on a <see cref="SessionRequest"/>.</summary>
-public abstract record SessionDecision
+public closed record SessionDecision
 {
-    private SessionDecision()
-    {
-    }
-
     /// <param name="Session">A new session, or one whose first handshake was interrupted.</param>
     /// <param name="Replaced">The client's previous session, which it has abandoned. Its queued messages are lost.</param>
     public sealed record Open(Session Session, Session? Replaced = null) : SessionDecision;

@@ -3,12 +3,8 @@ using MgrPlatform.Wire.Handshake;
 namespace MgrPlatform.Messenger.Protocol;
 
 /// <summary>An authenticated client's request to open or resume a session.</summary>
-public abstract record SessionRequest
+public closed record SessionRequest
 {
-    private SessionRequest()
-    {
-    }
-
     public sealed record Open(ClientIdent Ident) : SessionRequest;
 
     public sealed record Resume(SessionReconnect Reconnect) : SessionRequest;

@@ -44,7 +44,6 @@ public sealed class SessionTable(LocalEntity self, SessionLimits limits, int cap
     {
         SessionRequest.Open open => Decide(open.Ident, policy, name),
         SessionRequest.Resume resume => Decide(resume.Reconnect, name),
-        _ => throw new ArgumentOutOfRangeException(nameof(request)),
     };
 
     private SessionDecision Decide(ClientIdent ident, PeerPolicy policy, EntityName? name)

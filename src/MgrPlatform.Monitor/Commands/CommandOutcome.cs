@@ -3,12 +3,8 @@ using MgrPlatform.Commands;
 namespace MgrPlatform.Monitor.Commands;
 
 /// <summary>The outcome of a write command's handler.</summary>
-public abstract record CommandOutcome
+public closed record CommandOutcome
 {
-    private CommandOutcome()
-    {
-    }
-
     /// <summary>The command changed nothing, so the service gets no new version.</summary>
     public static CommandOutcome Reply(CommandResult result) => new Now(result);
 

@@ -104,62 +104,40 @@ public sealed class MonitorCore
 
     private void Take(MonitorInput input)
     {
-        switch (input)
+        Action? action = input switch
         {
-            case MonitorInput.Started started:
-                OnStarted(started);
-                break;
-            case MonitorInput.ClientReady ready:
-                OnReady(ready);
-                break;
-            case MonitorInput.ClientMessage message:
-                OnClientMessage(message);
-                break;
-            case MonitorInput.ClientClosed closed when _monitor.Find(closed.Connection) is { } session:
-                OnClosed(session);
-                break;
-            case MonitorInput.MonitorMessage message when !_monitor.IsWithdrawn:
-                OnMonitorMessage(message.Address, message.Message);
-                break;
-            case MonitorInput.MonitorLost lost:
-                _quorum.OnConnectionLost(lost.Address);
-                break;
-            case MonitorInput.ManagerMessage message:
-                _managers.OnMessage(message.Connection, message.Message, message.TransactionId);
-                break;
-            case MonitorInput.ManagerLost lost:
-                _managers.OnLost(lost.Connection, lost.Reason);
-                break;
-            case MonitorInput.TimerFired fired:
-                _quorum.Step(new QuorumInput.TimerFired(fired.Timer));
-                break;
-            case MonitorInput.Stored stored:
-                _quorum.Step(new QuorumInput.Stored(stored.Number, stored.Blocked));
-                _monitor.Service<HealthService>().Disk.Note(stored.Blocked, _quorum.DiskLatency, _quorum.IsDiskFailing);
-                break;
-            case MonitorInput.StoreFailed failed:
-                _quorum.Step(new QuorumInput.StoreFailed(failed.Reason));
-                break;
-            case MonitorInput.StopRequested:
-                _quorum.Step(new QuorumInput.StopRequested());
-                break;
-            case MonitorInput.SpaceMeasured measured:
-                _monitor.Service<HealthService>().Measured(measured.Space);
-                break;
-            case MonitorInput.Asked asked:
-                asked.Reply(_commands.Tell(Peer(), new MCommand(_monitor.Fsid, [asked.Command])));
-                break;
-            case MonitorInput.Computed computed:
-                _requests.OnComputed(computed.Result);
-                break;
-            case MonitorInput.Slowed slowed:
-                _quorum.Step(new QuorumInput.Slowed(slowed.Factor));
-                break;
-            case MonitorInput.Tick:
-                OnTick();
-                ServeBacklog();
-                break;
-        }
+            MonitorInput.Started started => () => OnStarted(started),
+            MonitorInput.ClientReady ready => () => OnReady(ready),
+            MonitorInput.ClientMessage message => () => OnClientMessage(message),
+            MonitorInput.ClientClosed closed when _monitor.Find(closed.Connection) is { } session => () => OnClosed(session),
+            MonitorInput.MonitorMessage message when !_monitor.IsWithdrawn => () => OnMonitorMessage(message.Address, message.Message),
+            MonitorInput.ClientClosed or MonitorInput.MonitorMessage => null,
+            MonitorInput.MonitorLost lost => () => _quorum.OnConnectionLost(lost.Address),
+            MonitorInput.ManagerMessage message => () => _managers.OnMessage(message.Connection, message.Message, message.TransactionId),
+            MonitorInput.ManagerLost lost => () => _managers.OnLost(lost.Connection, lost.Reason),
+            MonitorInput.TimerFired fired => () => _quorum.Step(new QuorumInput.TimerFired(fired.Timer)),
+            MonitorInput.Stored stored => () => OnStored(stored),
+            MonitorInput.StoreFailed failed => () => _quorum.Step(new QuorumInput.StoreFailed(failed.Reason)),
+            MonitorInput.StopRequested => () => _quorum.Step(new QuorumInput.StopRequested()),
+            MonitorInput.SpaceMeasured measured => () => _monitor.Service<HealthService>().Measured(measured.Space),
+            MonitorInput.Asked asked => () => asked.Reply(_commands.Tell(Peer(), new MCommand(_monitor.Fsid, [asked.Command]))),
+            MonitorInput.Computed computed => () => _requests.OnComputed(computed.Result),
+            MonitorInput.Slowed slowed => () => _quorum.Step(new QuorumInput.Slowed(slowed.Factor)),
+            MonitorInput.Tick => TickAndServeBacklog,
+        };
+        action?.Invoke();
+    }
+
+    private void OnStored(MonitorInput.Stored stored)
+    {
+        _quorum.Step(new QuorumInput.Stored(stored.Number, stored.Blocked));
+        _monitor.Service<HealthService>().Disk.Note(stored.Blocked, _quorum.DiskLatency, _quorum.IsDiskFailing);
+    }
+
+    private void TickAndServeBacklog()
+    {
+        OnTick();
+        ServeBacklog();
     }
 
     private void OnStarted(MonitorInput.Started started)

@@ -391,73 +391,50 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
 
     private void Execute(MonitorEffect effect)
     {
-        switch (effect)
+        Action action = effect switch
         {
-            case MonitorEffect.Send send:
-                _connections.Send(send);
-                break;
-            case MonitorEffect.SendToMonitor send:
-                _connections.Send(send);
-                break;
-            case MonitorEffect.ConnectToManager connect:
-                _manager.Open(connect);
-                break;
-            case MonitorEffect.SendToManager send:
-                _manager.Send(send);
-                break;
-            case MonitorEffect.Close close:
-                if (_closed.ShouldReport(out var count))
-                {
-                    Log.ClientClosed(_logger, close.Connection, close.Reason, count);
-                }
-
-                _connections.Close(close.Connection, close.Reason);
-                break;
-            case MonitorEffect.Sync sync:
-                _unsynced = sync.Number;
-                break;
-            case MonitorEffect.SyncSoon:
-                _syncBy ??= Elapsed() + LazySync;
-                break;
-            case MonitorEffect.SetTimer timer:
-                _timers.Set(timer.Timer, timer.Due);
-                break;
-            case MonitorEffect.CancelTimer timer:
-                _timers.Cancel(timer.Timer);
-                break;
-            case MonitorEffect.TickAt tick:
-                _timers.TickAt(tick.Due);
-                break;
-            case MonitorEffect.DropMonitors:
-                _connections.DropMonitors();
-                break;
-            case MonitorEffect.RankChanged changed:
-                _endpoint.SetNumber(changed.Rank);
-                break;
-            case MonitorEffect.Report report:
-                Log.Reported(_logger, report.Level, ControlCharacters.ReplaceForLog(report.Text));
-                break;
-            case MonitorEffect.Configured configured:
-                _options.ClusterLog?.Follow(configured.Config);
-                break;
-            case MonitorEffect.Logged logged:
-                _options.ClusterLog?.Write(logged.Entry);
-                break;
-            case MonitorEffect.FlushLog:
-                _options.ClusterLog?.Flush();
-                break;
-            case MonitorEffect.Compute compute:
-                _ = Task.Factory.StartNew(
-                    () => ComputeAsync(compute.Work), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-                break;
-            case MonitorEffect.Exit exit:
-                Log.Left(_logger, exit.Reason);
-                _exit = exit;
-                break;
-        }
+            MonitorEffect.Send send => () => _connections.Send(send),
+            MonitorEffect.SendToMonitor send => () => _connections.Send(send),
+            MonitorEffect.ConnectToManager connect => () => _manager.Open(connect),
+            MonitorEffect.SendToManager send => () => _manager.Send(send),
+            MonitorEffect.Close close => () => CloseClient(close),
+            MonitorEffect.Sync sync => () => _unsynced = sync.Number,
+            MonitorEffect.SyncSoon => () => _syncBy ??= Elapsed() + LazySync,
+            MonitorEffect.SetTimer timer => () => _timers.Set(timer.Timer, timer.Due),
+            MonitorEffect.CancelTimer timer => () => _timers.Cancel(timer.Timer),
+            MonitorEffect.TickAt tick => () => _timers.TickAt(tick.Due),
+            MonitorEffect.DropMonitors => () => _connections.DropMonitors(),
+            MonitorEffect.RankChanged changed => () => _endpoint.SetNumber(changed.Rank),
+            MonitorEffect.Report report => () => Log.Reported(_logger, report.Level, ControlCharacters.ReplaceForLog(report.Text)),
+            MonitorEffect.Configured configured => () => _options.ClusterLog?.Follow(configured.Config),
+            MonitorEffect.Logged logged => () => _options.ClusterLog?.Write(logged.Entry),
+            MonitorEffect.FlushLog => () => _options.ClusterLog?.Flush(),
+            MonitorEffect.Compute compute => () => StartComputing(compute.Work),
+            MonitorEffect.Exit exit => () => Exit(exit),
+        };
+        action();
     }
 
-    // Runs on a dedicated thread, because the loop's timers need the thread pool.
+    private void CloseClient(MonitorEffect.Close close)
+    {
+        if (_closed.ShouldReport(out var count))
+        {
+            Log.ClientClosed(_logger, close.Connection, close.Reason, count);
+        }
+
+        _connections.Close(close.Connection, close.Reason);
+    }
+
+    private void Exit(MonitorEffect.Exit exit)
+    {
+        Log.Left(_logger, exit.Reason);
+        _exit = exit;
+    }
+
+    // The work gets a dedicated thread, because the loop's timers need the thread pool.
+    private void StartComputing(Func<CommandResult> work) =>
+        _ = Task.Factory.StartNew(() => ComputeAsync(work), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
     private async Task ComputeAsync(Func<CommandResult> work)
     {
         CommandResult result;

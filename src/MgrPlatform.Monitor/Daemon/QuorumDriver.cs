@@ -131,52 +131,24 @@ internal sealed partial class QuorumDriver
         HashSet<string>? prefixes = null;
         foreach (var effect in _effects.ToList())
         {
-            switch (effect)
+            Action? action = effect switch
             {
-                case QuorumEffect.Send send when !MaySend(send):
-                    break; // Treated as a lost message. It is sent again if the peer turns out to be an mgrp monitor.
-                case QuorumEffect.Send send:
-                    _monitor.Effects.Add(
-                        new MonitorEffect.SendToMonitor(AsInMap(send.Address), WireMapping.ToWire(send.Message, _monitor.Addresses)));
-                    break;
-                case QuorumEffect.Write write:
-                    _monitor.Store.Apply(QuorumCodec.ToMonitor(write.Transaction));
-                    _monitor.Effects.Add(write.Durable ? new MonitorEffect.Sync(write.Number) : new MonitorEffect.SyncSoon());
-                    break;
-                case QuorumEffect.SetTimer timer:
-                    _monitor.Effects.Add(new MonitorEffect.SetTimer(timer.Timer, timer.Due));
-                    break;
-                case QuorumEffect.CancelTimer timer:
-                    _monitor.Effects.Add(new MonitorEffect.CancelTimer(timer.Timer));
-                    break;
-                case QuorumEffect.RoleChanged changed:
-                    OnRoleChanged(changed);
-                    break;
-                case QuorumEffect.Committed:
-                    Refresh(prefixes ??= CommittedChanges.Prefixes(_effects));
-                    break;
-                case QuorumEffect.Reloaded:
-                    Refresh(null);
-                    break;
-                case QuorumEffect.ProposalFinished finished:
-                    UpdateContext();
-                    _proposals.Finish(finished.Ticket, finished.Outcome);
-                    isReady = true;
-                    break;
-                case QuorumEffect.ReadinessChanged:
-                    isReady = true;
-                    break;
-                case QuorumEffect.MapAdopted:
-                    break; // FollowMap, below, handles every change of the machine's map.
-                case QuorumEffect.DropConnections:
-                    _monitor.Effects.Add(new MonitorEffect.DropMonitors());
-                    break;
-                case QuorumEffect.Exit exit:
-                    _monitor.Effects.Add(new MonitorEffect.Exit(exit.Reason is not (ExitReason.Stopped or ExitReason.Removed), exit.Text));
-                    break;
-                case QuorumEffect.Cleared or QuorumEffect.Passed:
-                    break;
-            }
+                QuorumEffect.Send send => () => Send(send),
+                QuorumEffect.Write write => () => Write(write),
+                QuorumEffect.SetTimer timer => () => _monitor.Effects.Add(new MonitorEffect.SetTimer(timer.Timer, timer.Due)),
+                QuorumEffect.CancelTimer timer => () => _monitor.Effects.Add(new MonitorEffect.CancelTimer(timer.Timer)),
+                QuorumEffect.RoleChanged changed => () => OnRoleChanged(changed),
+                QuorumEffect.Committed => () => Refresh(prefixes ??= CommittedChanges.Prefixes(_effects)),
+                QuorumEffect.Reloaded => () => Refresh(null),
+                QuorumEffect.ProposalFinished finished => () => FinishProposal(finished),
+                QuorumEffect.DropConnections => () => _monitor.Effects.Add(new MonitorEffect.DropMonitors()),
+                QuorumEffect.Exit exit => () =>
+                    _monitor.Effects.Add(new MonitorEffect.Exit(exit.Reason is not (ExitReason.Stopped or ExitReason.Removed), exit.Text)),
+                QuorumEffect.ReadinessChanged or QuorumEffect.MapAdopted => null, // Both are handled once, after the loop.
+                QuorumEffect.Cleared or QuorumEffect.Passed => null,
+            };
+            action?.Invoke();
+            isReady |= effect is QuorumEffect.ProposalFinished or QuorumEffect.ReadinessChanged;
         }
 
         FollowMap();
@@ -185,6 +157,28 @@ internal sealed partial class QuorumDriver
         {
             OnReadiness();
         }
+    }
+
+    private void Send(QuorumEffect.Send send)
+    {
+        // A message that is held back counts as lost. It is sent again if the peer turns out to be an mgrp monitor.
+        if (MaySend(send))
+        {
+            var message = WireMapping.ToWire(send.Message, _monitor.Addresses);
+            _monitor.Effects.Add(new MonitorEffect.SendToMonitor(AsInMap(send.Address), message));
+        }
+    }
+
+    private void Write(QuorumEffect.Write write)
+    {
+        _monitor.Store.Apply(QuorumCodec.ToMonitor(write.Transaction));
+        _monitor.Effects.Add(write.Durable ? new MonitorEffect.Sync(write.Number) : new MonitorEffect.SyncSoon());
+    }
+
+    private void FinishProposal(QuorumEffect.ProposalFinished finished)
+    {
+        UpdateContext();
+        _proposals.Finish(finished.Ticket, finished.Outcome);
     }
 
     /// <summary>

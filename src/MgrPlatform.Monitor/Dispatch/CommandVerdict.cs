@@ -6,12 +6,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>How an incoming command must be handled.</summary>
-internal abstract record CommandVerdict
+internal closed record CommandVerdict
 {
-    private CommandVerdict()
-    {
-    }
-
     /// <summary>Reply at once: the command was rejected, or its result does not depend on committed state.</summary>
     public sealed record Reply(CommandResult Result) : CommandVerdict;
 

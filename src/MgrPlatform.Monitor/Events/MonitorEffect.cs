@@ -12,12 +12,8 @@ namespace MgrPlatform.Monitor.Events;
 /// An action that the core asks its driver to perform. Effects must be executed in order. Store writes are not effects: the core
 /// has already applied them, and requests a <see cref="Sync"/> to make them durable.
 /// </summary>
-public abstract record MonitorEffect
+public closed record MonitorEffect
 {
-    private MonitorEffect()
-    {
-    }
-
     /// <summary>Send a message to a client. It is dropped if the connection has closed.</summary>
     public sealed record Send(long Connection, Message Message, ulong TransactionId, Features Features) : MonitorEffect;
 

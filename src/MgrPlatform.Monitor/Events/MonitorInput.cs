@@ -9,12 +9,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Events;
 
 /// <summary>An event that the driver passes to the core.</summary>
-public abstract record MonitorInput
+public closed record MonitorInput
 {
-    private MonitorInput()
-    {
-    }
-
     /// <summary>The first input. It is passed exactly once.</summary>
     /// <param name="Hints">Configured addresses of monitors to probe in addition to those in the monmap.</param>
     public sealed record Started(IReadOnlyList<EntityAddressVector> Hints) : MonitorInput;

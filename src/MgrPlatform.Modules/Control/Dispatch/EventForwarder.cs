@@ -31,27 +31,28 @@ internal sealed partial class EventForwarder(
 
     private void Dispatch(BackendEvent happened)
     {
-        switch (happened)
+        Action action = happened switch
         {
-            case BackendEvent.Notified notified:
-                modules.Notify(notified);
-                break;
-            case BackendEvent.OptionsChanged options:
-                PushOptions(options.Keys);
-                signals.KeepPolling();
-                break;
-            case BackendEvent.StoreChanged store:
-                PushStore(store.Keys);
-                PushOptions([.. store.Keys.Select(ModuleSecrets.OptionKeyOf).OfType<string>()]);
-                features.StoreChanged?.Invoke(store.Keys);
-                signals.KeepPolling();
-                break;
-            case BackendEvent.ModulesChanged:
-                signals.Wake();
-                break;
-            default:
-                break;
-        }
+            BackendEvent.Notified notified => () => modules.Notify(notified),
+            BackendEvent.OptionsChanged options => () => OnOptionsChanged(options),
+            BackendEvent.StoreChanged store => () => OnStoreChanged(store),
+            BackendEvent.ModulesChanged => () => signals.Wake(),
+        };
+        action();
+    }
+
+    private void OnOptionsChanged(BackendEvent.OptionsChanged options)
+    {
+        PushOptions(options.Keys);
+        signals.KeepPolling();
+    }
+
+    private void OnStoreChanged(BackendEvent.StoreChanged store)
+    {
+        PushStore(store.Keys);
+        PushOptions([.. store.Keys.Select(ModuleSecrets.OptionKeyOf).OfType<string>()]);
+        features.StoreChanged?.Invoke(store.Keys);
+        signals.KeepPolling();
     }
 
     private void PushStore(ImmutableArray<string> keys)

@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Control.Guards;
 /// What a valid call is going to do. A handler only returns the plan. The host decides whether and when the plan's delegate runs.
 /// </summary>
 /// <param name="Effect">It must not exceed the effect in the call's registration.</param>
-internal abstract record CallPlan(CallEffect Effect)
+internal closed record CallPlan(CallEffect Effect)
 {
     public static CallPlan Reply(RpcReply reply) => new Read(() => Task.FromResult(reply));
 

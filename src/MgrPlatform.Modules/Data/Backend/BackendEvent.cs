@@ -4,12 +4,8 @@ using System.Text.Json.Nodes;
 namespace MgrPlatform.Modules.Data.Backend;
 
 /// <summary>An event that a backend sends to the host.</summary>
-public abstract record BackendEvent
+public closed record BackendEvent
 {
-    private BackendEvent()
-    {
-    }
-
     /// <summary>A notification that modules can subscribe to; see <see cref="NotifyTypes"/>.</summary>
     /// <param name="Type">One of <see cref="NotifyTypes"/>.</param>
     /// <param name="Id">Empty, a tag, or for <c>clog</c> the entry as an object. Shared: not to be changed.</param>

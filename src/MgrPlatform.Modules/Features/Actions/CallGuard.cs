@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Guards;
@@ -39,36 +38,33 @@ internal sealed class CallGuard(ActionGate gate, ModuleModes modes) : ICallGuard
         throw new ModuleCallException(-Errno.AccessDenied, missing.Problem ?? $"module '{agent.Name}' may not {advice} its plugin.json");
     }
 
-    public async Task<RpcReply> RunAsync(ModuleCalls caller, JsonElement parameters, CallPlan plan, CancellationToken cancellationToken)
-    {
-        switch (plan)
+    public async Task<RpcReply> RunAsync(ModuleCalls caller, JsonElement parameters, CallPlan plan, CancellationToken cancellationToken) =>
+        plan switch
         {
-            case CallPlan.Read read:
-                return await read.Run();
-            case CallPlan.Librados when gate.IsObserved(caller):
-                throw new ModuleCallException(
-                    -Errno.NotSupported,
-                    $"librados is not available in observe mode; to allow it, run: {modes.ActCommand(caller.Agent.Name)}");
-            case CallPlan.Librados librados:
-                return await librados.Run();
-            case CallPlan.OwnWrite write:
-                gate.NoteOwnWrite(caller);
-                await caller.Changes.WriteAsync(write.Write, cancellationToken);
-                return write.Result;
-            case CallPlan.OwnChange own:
-                await caller.Changes.WaitForTurnAsync(own.What, cancellationToken);
-                return await own.Run();
-            case CallPlan.Change { UnclassifiedPrefix: { } prefix } unclassified when gate.IsObserved(caller):
-                throw gate.RefuseUnclassified(caller, prefix, unclassified.Text, parameters);
-            case CallPlan.Change change:
-                return await change.Finish(gate.PassAsync(caller, change.Text, parameters, change.Send, cancellationToken));
-            case CallPlan.RemoteChange remote:
-                return await CallRemoteAsync(caller, parameters, remote, cancellationToken);
-            case CallPlan.Route route:
-                return await CallRouteAsync(caller, route, cancellationToken);
-            default:
-                throw new UnreachableException();
-        }
+            CallPlan.Read read => await read.Run(),
+            CallPlan.Librados when gate.IsObserved(caller) => throw new ModuleCallException(
+                -Errno.NotSupported, $"librados is not available in observe mode; to allow it, run: {modes.ActCommand(caller.Agent.Name)}"),
+            CallPlan.Librados librados => await librados.Run(),
+            CallPlan.OwnWrite write => await WriteAsync(caller, write, cancellationToken),
+            CallPlan.OwnChange own => await ChangeAsync(caller, own, cancellationToken),
+            CallPlan.Change { UnclassifiedPrefix: { } prefix } unclassified when gate.IsObserved(caller) =>
+                throw gate.RefuseUnclassified(caller, prefix, unclassified.Text, parameters),
+            CallPlan.Change change => await change.Finish(gate.PassAsync(caller, change.Text, parameters, change.Send, cancellationToken)),
+            CallPlan.RemoteChange remote => await CallRemoteAsync(caller, parameters, remote, cancellationToken),
+            CallPlan.Route route => await CallRouteAsync(caller, route, cancellationToken),
+        };
+
+    private static async Task<RpcReply> ChangeAsync(ModuleCalls caller, CallPlan.OwnChange own, CancellationToken cancellationToken)
+    {
+        await caller.Changes.WaitForTurnAsync(own.What, cancellationToken);
+        return await own.Run();
+    }
+
+    private async Task<RpcReply> WriteAsync(ModuleCalls caller, CallPlan.OwnWrite write, CancellationToken cancellationToken)
+    {
+        gate.NoteOwnWrite(caller);
+        await caller.Changes.WriteAsync(write.Write, cancellationToken);
+        return write.Result;
     }
 
     /// <summary>A call that is carried out is not recorded: the commands that it causes are, in the log of the called module.</summary>

@@ -311,25 +311,29 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
 
         foreach (var effect in effects)
         {
-            switch (effect)
+            Action action = effect switch
             {
-                case JobEffect.Reply reply:
-                    _replies[reply.Request].SetResult(reply.Result);
-                    _replies.Remove(reply.Request);
-                    break;
-                case JobEffect.NotifyCancelled cancelled:
-                    entry.Steps[cancelled.Id].Cancel();
-                    break;
-                case JobEffect.Call { Job: var job }:
-                    var step = entry.Steps[job.Id] = new RunningStep(++_lastStepId, entry.Module, job);
-                    _loop.Start(_ => CompleteAsync(
-                        entry, CallAsync(step, run!), reason => new JobInput.CallEnded(job.Id, new JobStep(JobStep.Error, reason))));
-                    break;
-                default:
-                    _loop.Start(token => CompleteAsync(entry, StoreAsync(entry, effect, token), StoreFailure));
-                    break;
-            }
+                JobEffect.Reply reply => () => Reply(reply),
+                JobEffect.NotifyCancelled cancelled => () => entry.Steps[cancelled.Id].Cancel(),
+                JobEffect.Call call => () => StartStep(entry, call.Job, run!),
+                JobEffect.StoreOperation operation => () =>
+                    _loop.Start(token => CompleteAsync(entry, StoreAsync(entry, operation, token), StoreFailure)),
+            };
+            action();
         }
+    }
+
+    private void Reply(JobEffect.Reply reply)
+    {
+        _replies[reply.Request].SetResult(reply.Result);
+        _replies.Remove(reply.Request);
+    }
+
+    private void StartStep(Entry entry, JobRecord job, ModuleRun run)
+    {
+        var step = entry.Steps[job.Id] = new RunningStep(++_lastStepId, entry.Module, job);
+        _loop.Start(_ => CompleteAsync(
+            entry, CallAsync(step, run), reason => new JobInput.CallEnded(job.Id, new JobStep(JobStep.Error, reason))));
     }
 
     private async Task CompleteAsync(Entry entry, Task<JobInput> effect, Func<string, JobInput> describeFailure)
@@ -362,7 +366,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
         }
     }
 
-    private async Task<JobInput> StoreAsync(Entry entry, JobEffect effect, CancellationToken cancellationToken)
+    private async Task<JobInput> StoreAsync(Entry entry, JobEffect.StoreOperation effect, CancellationToken cancellationToken)
     {
         var result = await entry.Store.ExecuteAsync(effect, cancellationToken);
         if (effect is JobEffect.Save { Job: { IsFinished: true } job })

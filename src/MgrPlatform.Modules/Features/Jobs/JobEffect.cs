@@ -2,17 +2,20 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Modules.Features.Jobs;
 
-internal abstract record JobEffect
+internal closed record JobEffect
 {
-    public sealed record Load : JobEffect;
+    /// <summary>The machine has one of these in progress at a time, and waits for its result.</summary>
+    public closed record StoreOperation : JobEffect;
+
+    public sealed record Load : StoreOperation;
 
     /// <summary>Succeeds only if the next manager will see the record.</summary>
-    public sealed record Save(JobRecord Job) : JobEffect;
+    public sealed record Save(JobRecord Job) : StoreOperation;
 
-    public sealed record Remove(JobRecord Job) : JobEffect;
+    public sealed record Remove(JobRecord Job) : StoreOperation;
 
     /// <summary>Asks the monitors whether this manager is still active.</summary>
-    public sealed record Confirm : JobEffect;
+    public sealed record Confirm : StoreOperation;
 
     /// <summary>Calls the job's step, or its clean-up if it is being cancelled.</summary>
     public sealed record Call(JobRecord Job) : JobEffect;

@@ -2,7 +2,7 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Modules.Features.Jobs;
 
-internal abstract record JobInput
+internal closed record JobInput
 {
     public sealed record Tick : JobInput;
 

@@ -28,7 +28,7 @@ internal sealed class JobMachine
 
     /// <summary>By ID. A call keeps its slot until its result is stored.</summary>
     private readonly OrderedDictionary<string, Call> _calls = new(StringComparer.Ordinal);
-    private JobEffect? _operation;
+    private JobEffect.StoreOperation? _operation;
     private JobRequest? _savingRequest;
     private TimeSpan _retryStoreAt;
     private TimeSpan _retryCallsAt;
@@ -67,37 +67,18 @@ internal sealed class JobMachine
 
     public void Step(JobInput input, JobContext context, List<JobEffect> effects)
     {
-        switch (input)
+        Action? action = input switch
         {
-            case JobInput.Requested requested when _requests.Count >= MaxRequests:
-                var refusal = CommandResult.Failure(Errno.TryAgain, "too many changes to jobs are waiting to be stored; try again");
-                effects.Add(new JobEffect.Reply(requested.Request, refusal));
-                break;
-            case JobInput.Requested requested:
-                _requests.Enqueue(requested.Request);
-                break;
-            case JobInput.Outdated:
-                IsLoaded = false;
-                break;
-            case JobInput.Loaded loaded:
-                Load(loaded.Jobs);
-                break;
-            case JobInput.StoreSucceeded:
-                CompleteOperation(context, effects);
-                break;
-            case JobInput.StoreFailed failed:
-                FailOperation(failed.Error, context, effects);
-                break;
-            case JobInput.CallEnded { Step: { } step } ended:
-                _calls[ended.Id].Result = step;
-                break;
-            case JobInput.CallEnded ended:
-                _calls.Remove(ended.Id);
-                _retryCallsAt = context.Clock + RetryDelay;
-                break;
-            default:
-                break;
-        }
+            JobInput.Requested requested => () => Enqueue(requested.Request, effects),
+            JobInput.Outdated => () => IsLoaded = false,
+            JobInput.Loaded loaded => () => Load(loaded.Jobs),
+            JobInput.StoreSucceeded => () => CompleteOperation(context, effects),
+            JobInput.StoreFailed failed => () => FailOperation(failed.Error, context, effects),
+            JobInput.CallEnded { Step: { } step } ended => () => _calls[ended.Id].Result = step,
+            JobInput.CallEnded ended => () => RetryCallLater(ended.Id, context),
+            JobInput.Tick => null,
+        };
+        action?.Invoke();
 
         NotifyCancelledSteps(effects);
         if (_operation is null && (context.Clock >= _retryStoreAt || _requests.Count > 0) && NextOperation(context, effects) is { } next)
@@ -105,6 +86,25 @@ internal sealed class JobMachine
             _operation = next;
             effects.Add(next);
         }
+    }
+
+    private void Enqueue(JobRequest request, List<JobEffect> effects)
+    {
+        if (_requests.Count >= MaxRequests)
+        {
+            var refusal = CommandResult.Failure(Errno.TryAgain, "too many changes to jobs are waiting to be stored; try again");
+            effects.Add(new JobEffect.Reply(request, refusal));
+        }
+        else
+        {
+            _requests.Enqueue(request);
+        }
+    }
+
+    private void RetryCallLater(string id, JobContext context)
+    {
+        _calls.Remove(id);
+        _retryCallsAt = context.Clock + RetryDelay;
     }
 
     private void Load(IReadOnlyList<JobRecord> jobs)
@@ -197,7 +197,7 @@ internal sealed class JobMachine
         _operation = null;
     }
 
-    private JobEffect? NextOperation(JobContext context, List<JobEffect> effects)
+    private JobEffect.StoreOperation? NextOperation(JobContext context, List<JobEffect> effects)
     {
         if (!IsLoaded)
         {

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace MgrPlatform.Modules.Features.Jobs;
 
 /// <summary>A change to a job that a module or an operator waits for.</summary>
-internal abstract record JobRequest
+internal closed record JobRequest
 {
     public sealed record Start(string Name, string Key, string Title, JsonElement? State, bool Observed = false) : JobRequest;
 

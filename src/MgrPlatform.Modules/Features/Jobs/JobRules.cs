@@ -18,7 +18,6 @@ internal static class JobRules
         JobRequest.Pause pause => Pause(FindUnfinished(jobs, pause.Id), now),
         JobRequest.Resume resume => Resume(FindUnfinished(jobs, resume.Id), now),
         JobRequest.Cancel cancel => Cancel(FindCancellable(jobs, cancel), cancel.SkipsCleanup, now),
-        _ => throw new ArgumentOutOfRangeException(nameof(request)),
     };
 
     /// <param name="job">The current record. An operator may have paused or cancelled the job during the step.</param>

@@ -44,25 +44,21 @@ internal sealed class JobStore(IClusterStore store, string module)
     /// <inheritdoc cref="Peek()"/>
     public JobRecord? Peek(string id) => RecordOf(id).Find(store.Store);
 
-    /// <summary>Carries out any effect of a <see cref="JobMachine"/> that uses the store.</summary>
-    public async Task<JobInput> ExecuteAsync(JobEffect effect, CancellationToken cancellationToken)
+    public async Task<JobInput> ExecuteAsync(JobEffect.StoreOperation operation, CancellationToken cancellationToken)
     {
-        switch (effect)
+        return operation switch
         {
-            case JobEffect.Load:
-                return new JobInput.Loaded(await LoadAsync(cancellationToken));
-            case JobEffect.Save save:
-                await SaveAsync(save.Job, cancellationToken);
-                break;
-            case JobEffect.Remove remove:
-                await RemoveAsync(remove.Job.Id, cancellationToken);
-                break;
-            default:
-                await TermRecord.RequireActiveAsync(store, cancellationToken);
-                break;
-        }
+            JobEffect.Load => new JobInput.Loaded(await LoadAsync(cancellationToken)),
+            JobEffect.Save save => await WhenSucceededAsync(SaveAsync(save.Job, cancellationToken)),
+            JobEffect.Remove remove => await WhenSucceededAsync(RemoveAsync(remove.Job.Id, cancellationToken)),
+            JobEffect.Confirm => await WhenSucceededAsync(TermRecord.RequireActiveAsync(store, cancellationToken)),
+        };
 
-        return new JobInput.StoreSucceeded();
+        static async Task<JobInput> WhenSucceededAsync(Task work)
+        {
+            await work;
+            return new JobInput.StoreSucceeded();
+        }
     }
 
     public async Task<List<JobRecord>> LoadAsync(CancellationToken cancellationToken)

@@ -1,12 +1,8 @@
 namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>What a <see cref="ScheduleMachine"/> needs done. Each effect leads to one input, and only then is there another.</summary>
-internal abstract record ScheduleEffect
+internal closed record ScheduleEffect
 {
-    private ScheduleEffect()
-    {
-    }
-
     /// <summary>Read the record from the monitors, and then confirm that this manager is active.</summary>
     public sealed record Load : ScheduleEffect;
 

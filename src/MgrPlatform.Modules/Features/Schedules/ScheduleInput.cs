@@ -1,12 +1,8 @@
 namespace MgrPlatform.Modules.Features.Schedules;
 
 /// <summary>What happens to a <see cref="ScheduleMachine"/>.</summary>
-internal abstract record ScheduleInput
+internal closed record ScheduleInput
 {
-    private ScheduleInput()
-    {
-    }
-
     /// <summary>Time has passed, or the settings may have changed.</summary>
     public sealed record Tick : ScheduleInput;
 

@@ -51,37 +51,28 @@ internal sealed class ScheduleMachine
 
     public void Step(ScheduleInput input, ScheduleSettings settings, DateTimeOffset now, ICollection<ScheduleEffect> effects)
     {
-        switch (input)
+        Action? action = input switch
         {
-            case ScheduleInput.Loaded loaded:
-                OnLoaded(loaded.Record, settings, now);
-                break;
-            case ScheduleInput.Saved saved when _phase == Phase.Claiming:
-                OnClaimed(saved.IsReplaced, settings, effects);
-                break;
-            case ScheduleInput.Saved:
-                OnSaved(now);
-                break;
-            case ScheduleInput.StoreFailed failed:
-                StoreError = failed.Error;
-                OnStoreFailed(now);
-                break;
-            case ScheduleInput.Requested or ScheduleInput.Withdrawn:
-                _isRequested = input is ScheduleInput.Requested;
-                break;
-            case ScheduleInput.NotStarted:
-                Release();
-                break;
-            case ScheduleInput.Finished finished:
-                _isRequested &= !_claim!.Run.IsManual;
-                var seconds = Math.Max(0, (now - Record!.LastStart!.Value).TotalSeconds);
-                Change(Record with { IsRunning = false, DurationSeconds = seconds, Error = finished.Error });
-                break;
-            default:
-                break;
-        }
+            ScheduleInput.Loaded loaded => () => OnLoaded(loaded.Record, settings, now),
+            ScheduleInput.Saved saved when _phase == Phase.Claiming => () => OnClaimed(saved.IsReplaced, settings, effects),
+            ScheduleInput.Saved => () => OnSaved(now),
+            ScheduleInput.StoreFailed failed => () => OnStoreFailed(failed.Error, now),
+            ScheduleInput.Requested => () => _isRequested = true,
+            ScheduleInput.Withdrawn => () => _isRequested = false,
+            ScheduleInput.NotStarted => () => Release(),
+            ScheduleInput.Finished finished => () => OnFinished(finished.Error, now),
+            ScheduleInput.Tick => null,
+        };
+        action?.Invoke();
 
         WakeAt = _phase is Phase.Unloaded or Phase.Idle ? Advance(settings, now, effects) : null;
+    }
+
+    private void OnFinished(string error, DateTimeOffset now)
+    {
+        _isRequested &= !_claim!.Run.IsManual;
+        var seconds = Math.Max(0, (now - Record!.LastStart!.Value).TotalSeconds);
+        Change(Record with { IsRunning = false, DurationSeconds = seconds, Error = error });
     }
 
     private void OnLoaded(ScheduleRecord? stored, ScheduleSettings settings, DateTimeOffset now)
@@ -127,8 +118,9 @@ internal sealed class ScheduleMachine
         _isUnsaved = _isReleasing = _isReplaced = false;
     }
 
-    private void OnStoreFailed(DateTimeOffset now)
+    private void OnStoreFailed(string error, DateTimeOffset now)
     {
+        StoreError = error;
         if (_phase == Phase.Claiming)
         {
             Release();

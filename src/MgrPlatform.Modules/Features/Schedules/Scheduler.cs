@@ -275,7 +275,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IModule
             {
                 ScheduleEffect.Start start => await StartAsync(entry, start),
                 ScheduleEffect.Save save => new ScheduleInput.Saved(IsReplaced: !await entry.Store.SaveAsync(save.Record, disposed)),
-                _ => new ScheduleInput.Loaded(await entry.Store.LoadAsync(disposed)),
+                ScheduleEffect.Load => new ScheduleInput.Loaded(await entry.Store.LoadAsync(disposed)),
             };
         }
 #pragma warning disable CA1031 // Whatever has failed, the machine needs its input.

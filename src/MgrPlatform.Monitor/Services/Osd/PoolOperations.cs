@@ -43,15 +43,12 @@ internal sealed class PoolOperations(OsdMapWriter writer, Action<MonitorOperatio
             outcome = CommandOutcome.Reply(CommandResult.Failure(refusal.Errno, ""));
         }
 
-        switch (outcome)
+        return outcome switch
         {
-            case CommandOutcome.Now now:
-                return UpdateOutcome.Unchanged(() => reply(operation, now.Result), now.Result);
-            case CommandOutcome.Later later:
-                return UpdateOutcome.AfterCommit(() => reply(operation, later.Result), later.Result);
-            default:
-                return UpdateOutcome.Retry;
-        }
+            CommandOutcome.Now now => UpdateOutcome.Unchanged(() => reply(operation, now.Result), now.Result),
+            CommandOutcome.Later later => UpdateOutcome.AfterCommit(() => reply(operation, later.Result), later.Result),
+            CommandOutcome.Again => UpdateOutcome.Retry,
+        };
     }
 
     // A client that may write to a pool may also manage self-managed snapshots in it. RBD clients do so with read-only monitor

@@ -212,44 +212,35 @@ internal sealed partial class AgentLoop
 
     private void Execute(ModuleEffect effect)
     {
-        switch (effect)
+        Action? action = effect switch
         {
-            case ModuleEffect.StartRun start:
-                Runs.Start(start);
-                break;
-            case ModuleEffect.EnterPhase order:
-                Runs.Enter(order);
-                break;
-            case ModuleEffect.Kill kill:
-                Runs.Kill(kill);
-                break;
-            case ModuleEffect.ArmBackoff backoff:
-                Runs.PostLater(new ModuleInput.BackoffElapsed(backoff.Number), backoff.Delay);
-                break;
-            case ModuleEffect.ArmProbation probation:
-                Runs.PostLater(new ModuleInput.RunProven(probation.Run), probation.Delay);
-                break;
-            case ModuleEffect.Hold held when Runs.TryFind(held.Run, out var run):
-                _held = run;
-                _agent.Remember(new(run.Plugin.Stamp, run.Declarations)); // A standby's run ends before the active one begins.
-                break;
-            case ModuleEffect.Switch to when Runs.TryFind(to.Run, out var run):
-                SwitchTo(run);
-                break;
-            case ModuleEffect.Withdraw withdraw:
-                _held = null;
-                _route = new CallRoute(null, withdraw.Reason, withdraw.HoldsCalls);
-                if (_machine.Role == ModuleRole.None || _machine.State == ModuleState.Unsupported)
-                {
-                    _shared.Commands.WithdrawCommands(_agent);
-                }
+            ModuleEffect.StartRun start => () => Runs.Start(start),
+            ModuleEffect.EnterPhase order => () => Runs.Enter(order),
+            ModuleEffect.Kill kill => () => Runs.Kill(kill),
+            ModuleEffect.ArmBackoff backoff => () => Runs.PostLater(new ModuleInput.BackoffElapsed(backoff.Number), backoff.Delay),
+            ModuleEffect.ArmProbation probation => () => Runs.PostLater(new ModuleInput.RunProven(probation.Run), probation.Delay),
+            ModuleEffect.Hold held => Runs.TryFind(held.Run, out var run) ? () => Hold(run) : null,
+            ModuleEffect.Switch to => Runs.TryFind(to.Run, out var run) ? () => SwitchTo(run) : null,
+            ModuleEffect.Withdraw withdraw => () => Withdraw(withdraw),
+            ModuleEffect.LoadFailed failed when _machine.CurrentRun is not null => () => ReportFailedReload(failed.Reason),
+            ModuleEffect.LoadFailed or ModuleEffect.LoadDone => null, // CompleteReloads handles them after the state is published.
+        };
+        action?.Invoke();
+    }
 
-                break;
-            case ModuleEffect.LoadFailed failed when _machine.CurrentRun is not null:
-                ReportFailedReload(failed.Reason);
-                break;
-            default:
-                break;
+    private void Hold(ModuleRun run)
+    {
+        _held = run;
+        _agent.Remember(new(run.Plugin.Stamp, run.Declarations)); // A standby's run ends before the active one begins.
+    }
+
+    private void Withdraw(ModuleEffect.Withdraw withdraw)
+    {
+        _held = null;
+        _route = new CallRoute(null, withdraw.Reason, withdraw.HoldsCalls);
+        if (_machine.Role == ModuleRole.None || _machine.State == ModuleState.Unsupported)
+        {
+            _shared.Commands.WithdrawCommands(_agent);
         }
     }
 

@@ -3,12 +3,8 @@ using MgrPlatform.PluginSdk;
 namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>What the driver must do, in this order, before the next input.</summary>
-public abstract record ModuleEffect
+public closed record ModuleEffect
 {
-    private ModuleEffect()
-    {
-    }
-
     /// <summary>Load a run and report the result. Whatever that is, report <see cref="ModuleInput.RunEnded"/> in the end.</summary>
     /// <param name="HasPredecessor">Another run may act meanwhile.</param>
     public sealed record StartRun(int Run, ModuleRole Role, bool HasPredecessor, bool IsAttached) : ModuleEffect;

@@ -1,12 +1,8 @@
 namespace MgrPlatform.Modules.Control.Lifecycle.Machine;
 
 /// <summary>What can happen to a module. Runs are named by the number that <see cref="ModuleEffect.StartRun"/> gave them.</summary>
-public abstract record ModuleInput
+public closed record ModuleInput
 {
-    private ModuleInput()
-    {
-    }
-
     public sealed record Enabled : ModuleInput;
 
     /// <summary>Wanted, but on a standby: load it, and hold it back until <see cref="Enabled"/>.</summary>
@@ -47,7 +43,7 @@ public abstract record ModuleInput
     public sealed record Refused(string Reason) : ModuleInput;
 
     /// <summary>A report about one run. It can arrive after the machine has stopped that run.</summary>
-    public abstract record OfRun(int Run) : ModuleInput;
+    public closed record OfRun(int Run) : ModuleInput;
 
     /// <summary>The host is listening for this run, which the command line starts.</summary>
     public sealed record AttachReady(int Run, string CommandLine) : OfRun(Run);
@@ -75,7 +71,7 @@ public abstract record ModuleInput
     /// <summary>The run cannot start as it was loaded, because the module's stored data has changed since.</summary>
     public sealed record RunOutdated(int Run) : OfRun(Run);
 
-    public abstract record Failure(int Run, string Reason) : OfRun(Run)
+    public closed record Failure(int Run, string Reason) : OfRun(Run)
     {
         /// <summary>With an obstacle, the failure is never permanent and spends no restart budget.</summary>
         public Obstacle? Obstacle { get; init; }
