@@ -31,8 +31,9 @@ internal static class Background
             var file when file == subcommand[0] => [program, .. subcommand[1..]],
             _ => [program, .. subcommand],
         };
-        using var daemon = Process.Start(new ProcessStartInfo("setsid", start)
+        using var daemon = Process.Start(new ProcessStartInfo(start[0], start[1..])
         {
+            StartDetached = true,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -129,20 +129,10 @@ internal sealed class DemoCluster(string directory, DevTerminal terminal)
     {
         try
         {
-            using var dotnet = Process.Start(new ProcessStartInfo("dotnet", "--list-sdks")
-            {
-                RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
-            })!;
-            if (!dotnet.WaitForExit(ListSdksTimeout))
-            {
-                dotnet.Kill();
-                return false;
-            }
-
-            return dotnet.StandardOutput.ReadToEnd().Split('\n')
+            return Process.RunAndCaptureText("dotnet", ["--list-sdks"], ListSdksTimeout).StandardOutput.Split('\n')
                 .Any(static line => int.TryParse(line.Split('.')[0], out var major) && major >= Environment.Version.Major);
         }
-        catch (Win32Exception)
+        catch (Exception error) when (error is Win32Exception or TimeoutException)
         {
             return false;
         }

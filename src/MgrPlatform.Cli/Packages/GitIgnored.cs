@@ -83,21 +83,17 @@ internal static class GitIgnored
             RedirectStandardError = true,
             StandardOutputEncoding = Encoding.UTF8,
         };
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(Timeout);
         try
         {
-            using var git = Process.Start(info)!;
-            git.BeginErrorReadLine();
-            var output = git.StandardOutput.ReadToEndAsync(cancellationToken);
-            await git.WaitForExitAsync(cancellationToken).WaitAsync(Timeout, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!git.HasExited)
-            {
-                git.Kill();
-                cancellationToken.ThrowIfCancellationRequested();
-                throw new CommandLineException($"'git {arguments[0]}' timed out in {directory}; no package was written", ExitCode.Failure);
-            }
-
-            return (git.ExitCode, await output);
+            var git = await Process.RunAndCaptureTextAsync(info, deadline.Token);
+            deadline.Token.ThrowIfCancellationRequested(); // A process that is killed after it has closed its output causes no exception.
+            return (git.ExitStatus.ExitCode, git.StandardOutput);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new CommandLineException($"'git {arguments[0]}' timed out in {directory}; no package was written", ExitCode.Failure);
         }
         catch (Win32Exception)
         {

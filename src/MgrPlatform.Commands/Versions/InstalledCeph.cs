@@ -60,21 +60,10 @@ public static partial class InstalledCeph
     {
         try
         {
-            var start = new ProcessStartInfo(Path.Combine(directory, "ceph-conf"), ["--version"])
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            };
-            using var tool = Process.Start(start)!;
-            if (!tool.WaitForExit(Timeout))
-            {
-                tool.Kill();
-                return build;
-            }
-
-            return CephBuild.Parse(tool.StandardOutput.ReadLine()) is { } exact && exact.ShortVersion == build.ShortVersion ? exact : build;
+            var output = Process.RunAndCaptureText(Path.Combine(directory, "ceph-conf"), ["--version"], Timeout).StandardOutput;
+            return CephBuild.Parse(output.Split('\n')[0]) is { } exact && exact.ShortVersion == build.ShortVersion ? exact : build;
         }
-        catch (Win32Exception)
+        catch (Exception error) when (error is Win32Exception or TimeoutException)
         {
             return build;
         }

@@ -11,7 +11,6 @@ namespace MgrPlatform.Modules.Runs.Runtimes.Child;
 internal sealed class OwnProcess : IRunProcess
 {
     private static readonly TimeSpan LeaveTime = TimeSpan.FromSeconds(1);
-    private static readonly string? SessionLauncher = ProgramPath.Resolve("setsid");
 
     private readonly RunLaunch _launch;
     private readonly int _id;
@@ -71,9 +70,14 @@ internal sealed class OwnProcess : IRunProcess
     public static Process Spawn(
         string program, IEnumerable<string> arguments, ImmutableDictionary<string, string> environment, string folder)
     {
-        var info = new ProcessStartInfo(SessionLauncher ?? program, SessionLauncher is null ? arguments : arguments.Prepend(program))
+        // .NET would look for a bare name in the manager's working directory before PATH.
+        var info = new ProcessStartInfo(ProgramPath.Resolve(program) ?? program, arguments)
         {
-            WorkingDirectory = folder, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+            StartDetached = true,
+            WorkingDirectory = folder,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
         info.Environment.Clear();
         foreach (var (name, value) in environment)

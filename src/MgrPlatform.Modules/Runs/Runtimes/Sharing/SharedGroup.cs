@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Settings;
@@ -52,8 +53,17 @@ internal sealed partial class SharedGroup(HostEnvironment env, string runDirecto
     {
         lock (_lock)
         {
-            var tenant = (_process is { Launcher.HasExited: false } ? _process.TryAdd(launch) : null)
-                ?? (_process = Start()).TryAdd(launch);
+            SharedTenant? tenant;
+            try
+            {
+                tenant = Running?.TryAdd(launch) ?? (_process = Start()).TryAdd(launch);
+            }
+            catch (Win32Exception error)
+            {
+                launch.Start.Log.Write(LogLevel.Warning, "host", error.Message);
+                return null;
+            }
+
             if (tenant is not null)
             {
                 var language = launch.Start.Plugin.Language.ToString().ToLowerInvariant();
