@@ -23,7 +23,7 @@ internal sealed class TransferScenario(World world)
 
     private IEnumerable<KeyValuePair<string, string>> Stored => world.Monitors.Store.Below(StoreKey.PrefixOf(Module));
 
-    private bool HasRecords => StoreTransaction.Records.Names(world.Monitors.Store).Any();
+    private bool HasRecords => TransactionRecord.Records.Names(world.Monitors.Store).Any();
 
     public async Task RunAsync()
     {
@@ -157,7 +157,7 @@ internal sealed class TransferScenario(World world)
         await ExportAsync(copy: 1);
         return world.History.Violations.Count == 0;
 
-        IEnumerable<KeyValuePair<string, string>> PiecesLeft() => world.Monitors.Store.Below(StoreTransaction.PieceRecords.Prefix);
+        IEnumerable<KeyValuePair<string, string>> PiecesLeft() => world.Monitors.Store.Below(TransactionRecord.PieceRecords.Prefix);
     }
 
     // The reply is not awaited, because a call to a module that is down can outlast the episode.

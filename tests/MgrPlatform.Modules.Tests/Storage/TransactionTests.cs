@@ -82,13 +82,13 @@ public sealed class TransactionTests : IAsyncDisposable
     public async Task A_plain_write_finishes_the_stored_samples_first_so_that_they_do_not_undo_it()
     {
         LoadSamples();
-        Assert.Equal("k0=1 k1=é", Describe(StoreTransaction.ApplyTo(_host.Backend.Store, "bank"), "bank"));
-        Assert.Equal("k0=1 k1=é", Describe(StoreTransaction.ApplyTo(_host.Backend.Store, "large"), "large"));
+        Assert.Equal("k0=1 k1=é", Describe(TransactionRecord.ApplyTo(_host.Backend.Store, "bank"), "bank"));
+        Assert.Equal("k0=1 k1=é", Describe(TransactionRecord.ApplyTo(_host.Backend.Store, "large"), "large"));
 
         await CallAsync("set_store", new { key = "k0", value = "later" });
 
         Assert.Equal("k0=later k1=é", Describe(_host.Backend.Store, "bank"));
-        Assert.Empty(StoreTransaction.Records.NamesOf(_host.Backend.Store, "bank"));
+        Assert.Empty(TransactionRecord.Records.NamesOf(_host.Backend.Store, "bank"));
     }
 
     [Fact]
@@ -98,11 +98,11 @@ public sealed class TransactionTests : IAsyncDisposable
         var released = new RecordSet<PendingChange>("mgr/.changes/", 1, DataJson.Default.PendingChange) { Fallback = "" };
         var name = Assert.Single(released.NamesOf(_host.Backend.Store, "bank"));
         Assert.Contains("has format 2", released.FindProblem(_host.Backend.Store, name), StringComparison.Ordinal);
-        Assert.Null(StoreTransaction.FindProblem(_host.Backend.Store, "bank"));
+        Assert.Null(TransactionRecord.FindProblem(_host.Backend.Store, "bank"));
 
         _host.Backend.SetStore(["mgr/.transactions/large/transaction-1799000000000-0a1b2c3d/1"], null);
 
-        Assert.Contains("may be half stored", StoreTransaction.FindProblem(_host.Backend.Store, "large"), StringComparison.Ordinal);
+        Assert.Contains("may be half stored", TransactionRecord.FindProblem(_host.Backend.Store, "large"), StringComparison.Ordinal);
     }
 
     private static Writes Many(int keys, int length) =>

@@ -34,9 +34,9 @@ internal sealed class StoreChanges
     /// <summary>The record of a transaction counts as a key of its module that has no name.</summary>
     private static (string? Module, string? Name) Parse(string text)
     {
-        if (text.StartsWith(StoreTransaction.Records.Prefix, StringComparison.Ordinal) && StoreTransaction.IsName(text))
+        if (text.StartsWith(TransactionRecord.Records.Prefix, StringComparison.Ordinal) && TransactionRecord.IsName(text))
         {
-            return (text[StoreTransaction.Records.Prefix.Length..].Split('/')[0], null);
+            return (text[TransactionRecord.Records.Prefix.Length..].Split('/')[0], null);
         }
 
         return StoreKey.TryParse(text, out var key) && !key.Owner.StartsWith('.') ? (key.Owner, key.Name) : default;
@@ -44,7 +44,7 @@ internal sealed class StoreChanges
 
     private List<Change> Find(string module, IEnumerable<string> names, KeySnapshot store)
     {
-        var (before, pending) = (_sent.GetValueOrDefault(module), StoreTransaction.FindWrites(store, module));
+        var (before, pending) = (_sent.GetValueOrDefault(module), TransactionRecord.FindWrites(store, module));
         List<Change> changes = [];
         if (before != pending)
         {

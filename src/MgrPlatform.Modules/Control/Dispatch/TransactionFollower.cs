@@ -7,7 +7,7 @@ using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 namespace MgrPlatform.Modules.Control.Dispatch;
 
 /// <summary>
-/// A module's next write finishes an interrupted <see cref="StoreTransaction"/>. This covers the modules that write nothing.
+/// A module's next write finishes an interrupted <see cref="TransactionRecord"/>. This covers the modules that write nothing.
 /// Owned by the host's loop.
 /// </summary>
 internal sealed class TransactionFollower(HostEnvironment env, ModuleRegistry plugins, StoreWriter writer) : IHostFeature
@@ -18,7 +18,7 @@ internal sealed class TransactionFollower(HostEnvironment env, ModuleRegistry pl
 
     public void Register(FeatureRegistry registry)
     {
-        registry.Records.Add(StoreTransaction.Records);
+        registry.Records.Add(TransactionRecord.Records);
         registry.AddStep("unfinished transactions", Follow);
         registry.AddCheck(CheckKind.Change, () =>
             from attempt in _attempts
@@ -28,7 +28,7 @@ internal sealed class TransactionFollower(HostEnvironment env, ModuleRegistry pl
 
     private void Follow()
     {
-        var names = StoreTransaction.Records.Names(env.Backend.Store).Concat(StoreTransaction.PieceRecords.Names(env.Backend.Store));
+        var names = TransactionRecord.Records.Names(env.Backend.Store).Concat(TransactionRecord.PieceRecords.Names(env.Backend.Store));
         var unfinished = plugins.IsStandby ? [] : names.Select(static name => name.Split('/')[0]).ToHashSet();
         foreach (var finished in _attempts.Keys.Except(unfinished).ToList())
         {

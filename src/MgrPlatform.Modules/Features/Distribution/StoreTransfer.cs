@@ -40,7 +40,7 @@ internal sealed class StoreTransfer(
                 Errno.Invalid, $"the form of the stored values is unknown, because {damage}; {JsonFormRecord.Remedy}");
         }
 
-        if (StoreTransaction.FindProblem(env.Backend.Store, module) is { } unfinished)
+        if (TransactionRecord.FindProblem(env.Backend.Store, module) is { } unfinished)
         {
             throw new CommandException(Errno.Invalid, unfinished);
         }

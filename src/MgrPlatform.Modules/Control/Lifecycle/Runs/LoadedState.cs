@@ -12,7 +12,7 @@ internal sealed class LoadedState(string module, IModuleBackend backend, Func<Ke
 {
     private readonly Lock _lock = new();
     private readonly string _prefix = StoreKey.PrefixOf(module);
-    private KeySnapshot _store = StoreTransaction.ApplyTo(backend.Store, module);
+    private KeySnapshot _store = TransactionRecord.ApplyTo(backend.Store, module);
     private KeySnapshot _options = readOptions();
     private bool _comparesOptions = true;
 
@@ -23,7 +23,7 @@ internal sealed class LoadedState(string module, IModuleBackend backend, Func<Ke
     {
         lock (_lock)
         {
-            return HasChanged(ref _store, StoreTransaction.ApplyTo(backend.Store, module))
+            return HasChanged(ref _store, TransactionRecord.ApplyTo(backend.Store, module))
                 || (_comparesOptions && HasChanged(ref _options, readOptions()));
         }
     }

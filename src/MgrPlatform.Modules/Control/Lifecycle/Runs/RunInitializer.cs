@@ -70,7 +70,7 @@ internal sealed class RunInitializer(ModuleAgent agent, HostEnvironment env, Age
                 _runners.Add((runner, start.Plugin, null));
                 IEnumerable<KeyValuePair<string, string>> remaining = [];
                 var options = agent.OptionsFor(start.Plugin);
-                var store = agent.TrialStore ?? StoreTransaction.ApplyTo(env.Backend.Store, agent.Name);
+                var store = agent.TrialStore ?? TransactionRecord.ApplyTo(env.Backend.Store, agent.Name);
                 call = runner.Begin(
                     "initialize", writer => remaining = shared.Launcher.WriteInitialize(writer, start, runner, purpose, options, store));
                 PairChanges.Send(runner, PairChanges.Store, remaining!);

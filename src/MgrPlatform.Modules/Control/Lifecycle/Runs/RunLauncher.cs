@@ -44,7 +44,7 @@ internal sealed class RunLauncher(HostEnvironment env, FeatureRegistry features,
         return features.FindPackageVeto(plugin)
             ?? OutdatedCode.FindRefusal(plugin)
             ?? PendingChange.FindConflict(store, plugin)
-            ?? StoreTransaction.FindProblem(store, plugin.Name)
+            ?? TransactionRecord.FindProblem(store, plugin.Name)
             ?? StoreVersionRecord.FindConflict(store, plugin)
             ?? (data.NeedsCopy(plugin) && data.FindSizeProblem(env.Options.MaxStoreCopyBytes) is { } problem
                 ? $"{problem}; to migrate it without a copy, run 'ceph module reload {plugin.Name} --no-data-copy'"

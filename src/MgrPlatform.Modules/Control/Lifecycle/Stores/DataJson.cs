@@ -10,5 +10,5 @@ namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 [JsonSerializable(typeof(PendingChange))]
 [JsonSerializable(typeof(PurgeRecord))]
 [JsonSerializable(typeof(StoreCopyRecord))]
-[JsonSerializable(typeof(StoreTransaction))]
+[JsonSerializable(typeof(TransactionRecord))]
 internal sealed partial class DataJson : JsonSerializerContext;

@@ -15,8 +15,8 @@ internal sealed class ModuleStore(IModuleBackend backend, string module)
     public async Task<StoreExport> ReadAsync(CancellationToken cancellationToken)
     {
         var store = backend.Store;
-        var pending = StoreTransaction.FindWrites(store, module) ?? [];
-        var texts = StoreTransaction.ApplyTo(store, module).Below(StoreKey.PrefixOf(module)).ToDictionary(StringComparer.Ordinal);
+        var pending = TransactionRecord.FindWrites(store, module) ?? [];
+        var texts = TransactionRecord.ApplyTo(store, module).Below(StoreKey.PrefixOf(module)).ToDictionary(StringComparer.Ordinal);
         Dictionary<string, byte[]> binary = new(StringComparer.Ordinal);
         foreach (var (key, text) in texts.Where(pair => MayBeBinary(pair.Value) && !pending.ContainsKey(pair.Key)))
         {

@@ -24,7 +24,7 @@ internal sealed record PendingChange(
 
     public static readonly RecordSet<PendingChange> Records = new("mgr/.changes/", CurrentFormat, DataJson.Default.PendingChange)
     {
-        Includes = static name => !StoreTransaction.IsName(name),
+        Includes = static name => !TransactionRecord.IsName(name),
         IsValid = static (name, record) => name.EndsWith($"/{record.Id}", StringComparison.Ordinal),
         Fallback = "The module does not start, because its options or data may be half changed; check them, and remove the key",
         IsPurged = true,

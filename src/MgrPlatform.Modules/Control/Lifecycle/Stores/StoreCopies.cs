@@ -69,7 +69,7 @@ internal sealed partial class StoreCopies(HostEnvironment env, string module)
     {
         using var packed = new MemoryStream((int)Math.Clamp(KeyPieces.CapacityOf(copy.Pieces), 0, StoreExport.MaxBytes / 2));
         await _pieces.ReadAsync(copy.Upload, copy.Pieces, packed, StoreExport.MaxBytes, cancellationToken);
-        if (StoreTransaction.ChecksumOf(packed.GetBuffer().AsSpan(0, (int)packed.Length)) != copy.Sha256)
+        if (TransactionRecord.ChecksumOf(packed.GetBuffer().AsSpan(0, (int)packed.Length)) != copy.Sha256)
         {
             throw new CommandException(Errno.InputOutput, $"the copy of the store ({copy.Describe()}) is damaged");
         }

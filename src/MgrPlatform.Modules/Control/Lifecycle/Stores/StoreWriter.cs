@@ -10,7 +10,7 @@ namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 
 /// <summary>
 /// Makes the writes of modules to their stores. A module's writes start in the order of the calls, and none starts while a
-/// <see cref="StoreTransaction"/> is unfinished, because finishing that would overwrite it. Thread-safe.
+/// <see cref="TransactionRecord"/> is unfinished, because finishing that would overwrite it. Thread-safe.
 /// </summary>
 /// <remarks>No operation can be cancelled, because the next one must know when it is over.</remarks>
 internal sealed class StoreWriter(HostEnvironment env)
@@ -48,7 +48,7 @@ internal sealed class StoreWriter(HostEnvironment env)
         else
         {
             var id = RecordId.Create(env.Time);
-            var name = $"{module}/{StoreTransaction.NamePrefix}{id}";
+            var name = $"{module}/{TransactionRecord.NamePrefix}{id}";
             await StoreRecordAsync(name, writes);
             try
             {
@@ -67,14 +67,14 @@ internal sealed class StoreWriter(HostEnvironment env)
 
     /// <summary>Drops an unfinished transaction. The caller has marked the data as half replaced.</summary>
     public Task DiscardAsync(string module) =>
-        InTurnAsync(module, _ => RemoveAsync(module, StoreTransaction.Records.NamesOf(env.Backend.Store, module)));
+        InTurnAsync(module, _ => RemoveAsync(module, TransactionRecord.Records.NamesOf(env.Backend.Store, module)));
 
     /// <summary>Whether something is being stored for the module that its next write must wait for.</summary>
     public bool IsBusy(string module) => _queues.GetValueOrDefault(module)?.Last.IsCompleted == false;
 
     public static int SizeOf(string? value) => value is null ? 0 : Encoding.UTF8.GetByteCount(value);
 
-    private bool HasRecord(string module) => StoreTransaction.Records.NamesOf(env.Backend.Store, module).Any();
+    private bool HasRecord(string module) => TransactionRecord.Records.NamesOf(env.Backend.Store, module).Any();
 
     private async Task InTurnAsync(string module, Func<Queue, Task> work)
     {
@@ -93,22 +93,22 @@ internal sealed class StoreWriter(HostEnvironment env)
 
     private Task SettleAsync(string module, Queue queue)
     {
-        var hasLeftovers = HasRecord(module) || StoreTransaction.PieceRecords.NamesOf(env.Backend.Store, module).Any();
+        var hasLeftovers = HasRecord(module) || TransactionRecord.PieceRecords.NamesOf(env.Backend.Store, module).Any();
         return queue is { HasRead: true, HasFailed: false } && !hasLeftovers ? Task.CompletedTask : FinishAsync(module, queue);
     }
 
     /// <summary>Asks the monitors, because this manager's copy can lack a record, or have one that is finished.</summary>
     private async Task FinishAsync(string module, Queue queue)
     {
-        var stored = await env.Backend.ReadStoreAsync($"{StoreTransaction.Records.Prefix}{module}/", CancellationToken.None);
-        var names = StoreTransaction.Records.NamesOf(stored, module).ToList();
+        var stored = await env.Backend.ReadStoreAsync($"{TransactionRecord.Records.Prefix}{module}/", CancellationToken.None);
+        var names = TransactionRecord.Records.NamesOf(stored, module).ToList();
         if (names.Count > 0)
         {
-            var pieces = await env.Backend.ReadStoreAsync($"{StoreTransaction.PieceRecords.Prefix}{module}/", CancellationToken.None);
+            var pieces = await env.Backend.ReadStoreAsync($"{TransactionRecord.PieceRecords.Prefix}{module}/", CancellationToken.None);
             stored = KeySnapshot.Of(stored.Concat(pieces));
-            await (StoreTransaction.FindProblem(stored, module) is { } problem
+            await (TransactionRecord.FindProblem(stored, module) is { } problem
                 ? throw new ModuleCallException(-Errno.InputOutput, problem)
-                : ApplyAsync(module, StoreTransaction.FindWrites(stored, module)!));
+                : ApplyAsync(module, TransactionRecord.FindWrites(stored, module)!));
         }
 
         await RemoveAsync(module, names);
@@ -121,13 +121,13 @@ internal sealed class StoreWriter(HostEnvironment env)
     /// </summary>
     private async Task StoreRecordAsync(string name, Writes writes)
     {
-        var text = StoreTransaction.Records.Encode(new StoreTransaction(StoreTransaction.CurrentFormat, writes));
+        var text = TransactionRecord.Records.Encode(new TransactionRecord(TransactionRecord.CurrentFormat, writes));
         var shortest = Math.Max(writes.Values.Max(SizeOf), MinPieceBytes);
         for (var size = Math.Max(shortest, DefaultValueBytes); ; size = Math.Max(shortest, size / 2))
         {
             try
             {
-                await SetAsync(StoreTransaction.Records.Prefix + name, SizeOf(text) <= size ? text : await StorePiecesAsync(size));
+                await SetAsync(TransactionRecord.Records.Prefix + name, SizeOf(text) <= size ? text : await StorePiecesAsync(size));
                 return;
             }
             catch (ModuleCallException error) when (error.Errno == -Errno.FileTooBig && size > shortest)
@@ -140,9 +140,9 @@ internal sealed class StoreWriter(HostEnvironment env)
         {
             var json = Encoding.UTF8.GetBytes(text);
             var pieces = Convert.ToBase64String(json).Chunk(size).Select(static piece => new string(piece)).ToList();
-            await SetAllAsync(pieces.Select((piece, number) => ($"{StoreTransaction.PieceRecords.Prefix}{name}/{number}", (string?)piece)));
-            return StoreTransaction.Records.Encode(
-                new StoreTransaction(StoreTransaction.CurrentFormat, null, pieces.Count, StoreTransaction.ChecksumOf(json)));
+            await SetAllAsync(pieces.Select((piece, number) => ($"{TransactionRecord.PieceRecords.Prefix}{name}/{number}", (string?)piece)));
+            return TransactionRecord.Records.Encode(
+                new TransactionRecord(TransactionRecord.CurrentFormat, null, pieces.Count, TransactionRecord.ChecksumOf(json)));
         }
     }
 
@@ -152,9 +152,9 @@ internal sealed class StoreWriter(HostEnvironment env)
     /// <summary>Removes these records, and then all pieces of the module, also those of a transaction that was never committed.</summary>
     private async Task RemoveAsync(string module, IEnumerable<string> names)
     {
-        await SetAllAsync(names.Select(static name => (StoreTransaction.Records.Prefix + name, (string?)null)));
-        var pieces = StoreTransaction.PieceRecords.NamesOf(env.Backend.Store, module);
-        await SetAllAsync(pieces.Select(static name => (StoreTransaction.PieceRecords.Prefix + name, (string?)null)));
+        await SetAllAsync(names.Select(static name => (TransactionRecord.Records.Prefix + name, (string?)null)));
+        var pieces = TransactionRecord.PieceRecords.NamesOf(env.Backend.Store, module);
+        await SetAllAsync(pieces.Select(static name => (TransactionRecord.PieceRecords.Prefix + name, (string?)null)));
     }
 
     /// <summary>mgrp's monitors and a sidecar commit the writes that arrive together at once.</summary>

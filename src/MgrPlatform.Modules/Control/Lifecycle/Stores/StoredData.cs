@@ -21,7 +21,7 @@ internal sealed class StoredData(KeySnapshot store, string module)
     /// <summary>Only a migration step has worked on the data since <see cref="BeforeMigration"/>.</summary>
     public bool IsMigrationUnfinished => Record.Value?.MigratingFrom is not null && BeforeMigration is not null;
 
-    private IEnumerable<KeyValuePair<string, string>> Pairs => StoreTransaction.ApplyTo(store, module).Below(StoreKey.PrefixOf(module));
+    private IEnumerable<KeyValuePair<string, string>> Pairs => TransactionRecord.ApplyTo(store, module).Below(StoreKey.PrefixOf(module));
 
     /// <summary>A hash that changes with every key and value.</summary>
     public string ComputeDigest()

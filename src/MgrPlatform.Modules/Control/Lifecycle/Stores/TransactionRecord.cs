@@ -14,14 +14,14 @@ namespace MgrPlatform.Modules.Control.Lifecycle.Stores;
 /// <param name="Writes">By key; a null value removes the key. Null if they do not fit into this record.</param>
 /// <param name="Pieces">The number of <see cref="PieceRecords"/> that hold the writes instead, as JSON in base64.</param>
 /// <param name="Sha256">The checksum of that JSON.</param>
-internal sealed record StoreTransaction(int Format, Writes? Writes = null, int? Pieces = null, string? Sha256 = null)
+internal sealed record TransactionRecord(int Format, Writes? Writes = null, int? Pieces = null, string? Sha256 = null)
 {
     /// <summary>It has the prefix of <see cref="PendingChange"/>, where this format keeps 0.10.0 from starting the module.</summary>
     public const int CurrentFormat = 2;
 
     public const string NamePrefix = "transaction-";
 
-    public static readonly RecordSet<StoreTransaction> Records = new("mgr/.changes/", CurrentFormat, DataJson.Default.StoreTransaction)
+    public static readonly RecordSet<TransactionRecord> Records = new("mgr/.changes/", CurrentFormat, DataJson.Default.TransactionRecord)
     {
         Includes = IsName,
         IsValid = static (_, record) => record is { Writes: not null } or { Pieces: > 0, Sha256: not null },
@@ -78,6 +78,6 @@ internal sealed record StoreTransaction(int Format, Writes? Writes = null, int? 
         var pieces = Enumerable.Range(0, Pieces!.Value).Select(number => PieceRecords.Find(store, $"{name}/{number}").Value);
         var text = string.Concat(pieces.TakeWhile(static piece => piece is not null));
         var json = Base64.IsValid(text) ? Convert.FromBase64String(text) : [];
-        return ChecksumOf(json) == Sha256 ? JsonSerializer.Deserialize(json, DataJson.Default.StoreTransaction)?.Writes : null;
+        return ChecksumOf(json) == Sha256 ? JsonSerializer.Deserialize(json, DataJson.Default.TransactionRecord)?.Writes : null;
     }
 }
