@@ -116,7 +116,14 @@ public sealed class PrometheusModule : ServerModule
                 cancellationToken));
 
         // The listener may be starting a server, which it can drain only afterwards.
-        await (cancellationToken.IsCancellationRequested ? listening : first);
+        if (cancellationToken.IsCancellationRequested)
+        {
+            await listening;
+        }
+        else
+        {
+            await first;
+        }
     }
 
     protected override async Task ServeStandbyAsync(CancellationToken cancellationToken)

@@ -54,9 +54,14 @@ internal sealed class GivenOption(string name, string text)
         var value = Validate(module, declarations);
         try
         {
-            await (OptionsOf(module, declarations).Find(name)!.IsSecret
-                ? SetSecretAsync(host, module, value, cancellationToken)
-                : host.SetOptionAsync(module, name, value, cancellationToken));
+            if (OptionsOf(module, declarations).Find(name)!.IsSecret)
+            {
+                await SetSecretAsync(host, module, value, cancellationToken);
+            }
+            else
+            {
+                await host.SetOptionAsync(module, name, value, cancellationToken);
+            }
         }
         catch (CommandException error)
         {

@@ -105,7 +105,11 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
     private async Task AskAsync(string[] pools, CancellationToken cancellationToken)
     {
         static JsonObject Key(string type, string regex) => new() { ["type"] = type, ["regex"] = regex };
-        await (_query is { } old ? host.RemovePerfQueryAsync(old, cancellationToken) : Task.CompletedTask);
+        if (_query is { } old)
+        {
+            await host.RemovePerfQueryAsync(old, cancellationToken);
+        }
+
         _query = pools.Length == 0 ? null : await host.AddPerfQueryAsync(
             "osd",
             new JsonObject

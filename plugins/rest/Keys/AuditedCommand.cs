@@ -27,7 +27,10 @@ internal sealed class AuditedCommand(AuditLog log, string command, string client
         }
         finally
         {
-            await (code < 0 ? RecordFailureAsync(code) : Task.CompletedTask);
+            if (code < 0)
+            {
+                await RecordFailureAsync(code);
+            }
         }
     }
 

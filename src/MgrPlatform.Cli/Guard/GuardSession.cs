@@ -126,7 +126,11 @@ internal sealed class GuardSession(ClusterSampler sampler, BootIdCommand? bootId
 
     private async Task<ClusterSample> ReadAsync(CancellationToken cancellationToken)
     {
-        await (_watching is { IsFaulted: true } ? _watching : Task.CompletedTask);
+        if (_watching is { IsFaulted: true })
+        {
+            await _watching;
+        }
+
         var deadline = log.Elapsed + OutageTimeout;
         while (true)
         {

@@ -93,7 +93,11 @@ internal sealed class RunSession(
         await using var client = await ConnectAsync();
         await using var sidecar = await waits.ForAsync("the monitors to send their maps", async () =>
         {
-            await (failsFast ? client.Monitors.RequireQuorumAsync(cancellationToken) : Task.CompletedTask);
+            if (failsFast)
+            {
+                await client.Monitors.RequireQuorumAsync(cancellationToken);
+            }
+
             return await SidecarHost.StartAsync(client, configuration, options, loggers, cancellationToken);
         });
         var values = await OptionSources.ReadAsync(client, _given, isRequired: options.Acts || !explainsOutage, cancellationToken);

@@ -34,7 +34,12 @@ public sealed partial class MonitorClient
         if (await TimesOutAsync(connecting))
         {
             var probe = await ProbeUnlessAcceptedAsync(cancellationToken);
-            await (_connected.Task.IsCompleted ? _connected.Task : throw TimedOut(limit, probe));
+            if (!_connected.Task.IsCompleted)
+            {
+                throw TimedOut(limit, probe);
+            }
+
+            await _connected.Task;
         }
     }
 

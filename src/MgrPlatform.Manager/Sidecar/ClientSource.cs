@@ -140,7 +140,10 @@ internal sealed class ClientSource : IClusterSource
         else if (isDevice || name is "metadata" or "servers" or "osd_metadata" or "mds_metadata")
         {
             await _metadata.RefreshAsync(MetadataInterval, cancellationToken);
-            await (isDevice ? _devices.RefreshAsync(MetadataInterval, cancellationToken) : Task.CompletedTask);
+            if (isDevice)
+            {
+                await _devices.RefreshAsync(MetadataInterval, cancellationToken);
+            }
         }
     }
 

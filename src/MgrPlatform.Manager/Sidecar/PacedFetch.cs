@@ -114,7 +114,15 @@ internal sealed class PacedFetch(string what, Func<Task> fetch, TimeProvider tim
     {
         try
         {
-            await (_hasData || _failure is not null ? fetch() : FetchFirstAsync());
+            if (_hasData || _failure is not null)
+            {
+                await fetch();
+            }
+            else
+            {
+                await FetchFirstAsync();
+            }
+
             _hasData = true;
             _failure = null;
         }

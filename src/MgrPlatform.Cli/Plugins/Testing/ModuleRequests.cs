@@ -72,7 +72,11 @@ internal sealed class ModuleRequests(ModuleHost host, string module)
             filtered = Problem(502, $"module '{module}' returned {error.Message}");
         }
 
-        await (filtered.Body == response.Body ? ValueTask.CompletedTask : response.Body.DisposeAsync());
+        if (filtered.Body != response.Body)
+        {
+            await response.Body.DisposeAsync();
+        }
+
         return filtered;
     }
 }

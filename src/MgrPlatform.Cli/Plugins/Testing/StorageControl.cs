@@ -16,7 +16,15 @@ internal sealed class StorageControl(LocalCluster cluster, ClusterSync sync)
         }
 
         cluster.Replay.Changes.MarkChanged();
-        await (isUp ? storage.StartAsync(name, cancellationToken) : storage.StopAsync(name, cancellationToken));
+        if (isUp)
+        {
+            await storage.StartAsync(name, cancellationToken);
+        }
+        else
+        {
+            await storage.StopAsync(name, cancellationToken);
+        }
+
         await WhenShownAsync([name], cancellationToken);
     }
 

@@ -82,7 +82,11 @@ internal sealed class ModulePurge(
             throw new CommandException(pending.ErrnoOf(module), $"the purge of '{module}' has begun, but {problem}; repeat the command");
         }
 
-        await (mayLeavePieces ? copies.PurgeAsync(cancellationToken) : Task.CompletedTask);
+        if (mayLeavePieces)
+        {
+            await copies.PurgeAsync(cancellationToken);
+        }
+
         do
         {
             // A command for a job can arrive meanwhile, and store that job again.

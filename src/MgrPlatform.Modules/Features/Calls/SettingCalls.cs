@@ -149,9 +149,15 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             }
         }
 
-        await (isSecret || secrets.IsSecret(module, modules.Find(module)?.Declarations, option)
-            ? secrets.SetAsync(module, option, value, env.Time.GetUtcNow(), cancellationToken)
-            : env.Backend.SetOptionAsync(StoreKey.Of(module, option), value, cancellationToken));
+        if (isSecret || secrets.IsSecret(module, modules.Find(module)?.Declarations, option))
+        {
+            await secrets.SetAsync(module, option, value, env.Time.GetUtcNow(), cancellationToken);
+        }
+        else
+        {
+            await env.Backend.SetOptionAsync(StoreKey.Of(module, option), value, cancellationToken);
+        }
+
         return value;
     }
 }

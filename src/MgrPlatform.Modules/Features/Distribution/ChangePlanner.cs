@@ -27,7 +27,11 @@ internal sealed class ChangePlanner(HostEnvironment env, ModuleDirectory modules
         try
         {
             await (agent?.RequestAsync(request, cancellationToken) ?? Task.CompletedTask);
-            await (agent is { Current: null } ? agent.Writes.WhenDone.WaitAsync(cancellationToken) : Task.CompletedTask);
+            if (agent is { Current: null })
+            {
+                await agent.Writes.WhenDone.WaitAsync(cancellationToken);
+            }
+
             return suspension;
         }
         catch

@@ -40,9 +40,14 @@ internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver
         foreach (var id in shownBefore.Select(EventId).Except(shown.Select(EventId)))
         {
             var phase = jobs.FirstOrDefault(status => status.Job.IsFinished && EventId(status) == id)?.Job.Phase;
-            await (phase == JobRecord.Done
-                ? CallAsync(progress, "complete", [id], stopping)
-                : CallAsync(progress, "fail", [id, phase ?? "stopped"], stopping));
+            if (phase == JobRecord.Done)
+            {
+                await CallAsync(progress, "complete", [id], stopping);
+            }
+            else
+            {
+                await CallAsync(progress, "fail", [id, phase ?? "stopped"], stopping);
+            }
         }
     }
 

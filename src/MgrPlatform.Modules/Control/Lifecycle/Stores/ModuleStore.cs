@@ -76,8 +76,13 @@ internal sealed class ModuleStore(IModuleBackend backend, string module)
         }
 
         var stored = StoreKey.Of(module, key);
-        await (value is null || Utf8.IsValid(value)
-            ? backend.SetStoreAsync(stored, value is null ? null : Encoding.UTF8.GetString(value), cancellationToken)
-            : backend.KeyAsync("set", stored, value, cancellationToken));
+        if (value is null || Utf8.IsValid(value))
+        {
+            await backend.SetStoreAsync(stored, value is null ? null : Encoding.UTF8.GetString(value), cancellationToken);
+        }
+        else
+        {
+            await backend.KeyAsync("set", stored, value, cancellationToken);
+        }
     }
 }

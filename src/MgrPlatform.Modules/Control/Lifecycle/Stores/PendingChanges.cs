@@ -121,7 +121,10 @@ internal sealed partial class PendingChanges(
                 }
             }
 
-            await (change.IsPurge ? PurgeRecordsAsync(module, change, copies, cancellationToken) : Task.CompletedTask);
+            if (change.IsPurge)
+            {
+                await PurgeRecordsAsync(module, change, copies, cancellationToken);
+            }
         }
 
         // Its own record goes last, or a change that it has replaced would come into force.
@@ -136,7 +139,11 @@ internal sealed partial class PendingChanges(
 
     private async Task PurgeRecordsAsync(string module, PendingChange change, StoreCopies copies, CancellationToken cancellationToken)
     {
-        await (copies.Record.Copies.Length > 0 ? copies.PurgeAsync(cancellationToken) : Task.CompletedTask);
+        if (copies.Record.Copies.Length > 0)
+        {
+            await copies.PurgeAsync(cancellationToken);
+        }
+
         foreach (var set in features.Records.Where(static set => set.IsPurged && set != PendingChange.Records))
         {
             await set.RemoveAllAsync(env.Backend, module, cancellationToken);

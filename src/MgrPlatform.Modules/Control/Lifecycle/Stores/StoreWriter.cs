@@ -27,7 +27,11 @@ internal sealed class StoreWriter(HostEnvironment env)
         var write = Task.CompletedTask;
         await InTurnAsync(module, async queue =>
         {
-            await (queue.HasFailed || HasRecord(module) ? FinishAsync(module, queue) : Task.CompletedTask);
+            if (queue.HasFailed || HasRecord(module))
+            {
+                await FinishAsync(module, queue);
+            }
+
             write = SetAsync(StoreKey.Of(module, key), value);
         });
         await write;
@@ -106,9 +110,12 @@ internal sealed class StoreWriter(HostEnvironment env)
         {
             var pieces = await env.Backend.ReadStoreAsync($"{TransactionRecord.PieceRecords.Prefix}{module}/", CancellationToken.None);
             stored = KeySnapshot.Of(stored.Concat(pieces));
-            await (TransactionRecord.FindProblem(stored, module) is { } problem
-                ? throw new ModuleCallException(-Errno.InputOutput, problem)
-                : ApplyAsync(module, TransactionRecord.FindWrites(stored, module)!));
+            if (TransactionRecord.FindProblem(stored, module) is { } problem)
+            {
+                throw new ModuleCallException(-Errno.InputOutput, problem);
+            }
+
+            await ApplyAsync(module, TransactionRecord.FindWrites(stored, module)!);
         }
 
         await RemoveAsync(module, names);

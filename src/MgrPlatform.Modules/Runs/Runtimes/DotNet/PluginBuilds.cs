@@ -174,9 +174,14 @@ internal sealed class PluginBuilds(ModuleHostOptions options, BuildInputs inputs
             start.Folder = target;
 
             // A host that has built the project itself knows all its inputs, including those outside the plugin's directory.
-            await (options.BuildCache is { } cache && !start.UsesDebugger && !_builds.ContainsKey(key)
-                ? new BuildCache(cache).CopyOrBuildAsync(start.Plugin, target, RunBuildAsync, cancellationToken)
-                : RunBuildAsync());
+            if (options.BuildCache is { } cache && !start.UsesDebugger && !_builds.ContainsKey(key))
+            {
+                await new BuildCache(cache).CopyOrBuildAsync(start.Plugin, target, RunBuildAsync, cancellationToken);
+            }
+            else
+            {
+                await RunBuildAsync();
+            }
 
             Task RunBuildAsync()
             {
