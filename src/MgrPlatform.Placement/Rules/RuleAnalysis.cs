@@ -6,7 +6,9 @@ namespace MgrPlatform.Placement.Rules;
 internal sealed class RuleAnalysis
 {
     private readonly CrushMap _crush;
-    private readonly List<RuleChoice[]> _takes = [];
+
+    // A "take" step names the bucket in which the following steps choose. A rule has several if it places some shards on SSDs, say.
+    private readonly List<RuleChoice[]> _choicesByTake = [];
 
     public RuleAnalysis(CrushMap crush, CrushRule rule, int size)
     {
@@ -30,13 +32,14 @@ internal sealed class RuleAnalysis
     public (string? Step, int Count) Tries { get; }
 
     /// <summary>The number of OSDs that the rule would choose in a large cluster.</summary>
-    public int Chosen => _takes.Sum(static take => take[0].Shards);
+    public int Chosen => _choicesByTake.Sum(static choices => choices[0].Shards);
 
-    public IEnumerable<RuleChoice> Choices => _takes.SelectMany(static take => take);
+    public IEnumerable<RuleChoice> Choices => _choicesByTake.SelectMany(static choices => choices);
 
     /// <summary>Null if the rule has enough buckets and OSDs, whichever CRUSH picks.</summary>
-    public Shortage? FindShortage(Func<int, bool> isUsable) =>
-        _takes.Select(take => Check(take, take[0].Root, take[0].Shards, isUsable)).FirstOrDefault(static found => found is not null);
+    public Shortage? FindShortage(Func<int, bool> isUsable) => _choicesByTake
+        .Select(choices => FindShortageIn(choices[0].Root, choices, choices[0].Shards, isUsable))
+        .FirstOrDefault(static found => found is not null);
 
     public IEnumerable<int> ItemsOfType(int item, int type)
     {
@@ -53,21 +56,38 @@ internal sealed class RuleAnalysis
     public static bool IsChoice(CrushStep step) => step.Operation is CrushOperation.ChooseFirst or CrushOperation.ChooseIndependent
         or CrushOperation.ChooseLeafFirst or CrushOperation.ChooseLeafIndependent or CrushOperation.ChooseMsr;
 
-    private void AddTake(int root, CrushStep[] steps, int size)
+    /// <summary>The number of OSDs that nested steps choose, such as 6 for "choose 2 racks, and 3 hosts in each".</summary>
+    private static int CountChosen(CrushStep[] steps, int size, int limit)
     {
-        var shards = Product(steps, size - Chosen);
-        if (steps.Length > 0 && shards > 0)
+        var total = 1;
+        foreach (var step in steps)
         {
-            _takes.Add([.. steps.Select((step, depth) => new RuleChoice(
-                root, step.Second, shards, Product(steps[(depth + 1)..], shards), step.Operation == CrushOperation.ChooseMsr))]);
+            // A count of 0 means the pool's size, and a negative one means that many fewer.
+            var count = step.First > 0 ? step.First : size + step.First;
+            total = Math.Min(limit, total * Math.Clamp(count, 0, size));
         }
 
-        int Product(CrushStep[] choices, int max) => choices
-            .Select(choice => Math.Clamp(choice.First > 0 ? choice.First : size + choice.First, 0, size))
-            .Aggregate(1, (product, count) => Math.Min(max, product * count));
+        return total;
     }
 
-    private Shortage? Check(RuleChoice[] choices, int bucket, int shards, Func<int, bool> isUsable)
+    private void AddTake(int root, CrushStep[] steps, int size)
+    {
+        var shards = CountChosen(steps, size, limit: size - Chosen);
+        if (steps.Length == 0 || shards <= 0)
+        {
+            return;
+        }
+
+        _choicesByTake.Add([.. steps.Select((step, depth) => new RuleChoice(
+            root,
+            Type: step.Second,
+            shards,
+            MaxShards: CountChosen(steps[(depth + 1)..], size, limit: shards),
+            Backtracks: step.Operation == CrushOperation.ChooseMsr))]);
+    }
+
+    /// <summary>Checks the first choice in the bucket, and the later choices in each item that the first one can pick.</summary>
+    private Shortage? FindShortageIn(int bucket, RuleChoice[] choices, int shards, Func<int, bool> isUsable)
     {
         if (choices is not [var choice, .. var later])
         {
@@ -75,16 +95,27 @@ internal sealed class RuleAnalysis
         }
 
         var items = ItemsOfType(bucket, choice.Type).Distinct().ToList();
-        var usable = items.FindAll(item => OsdsBelow(item).Any(isUsable) && (!choice.Backtracks || Inner(item) is null));
-        if (usable.Count < choice.CountNeeded(shards))
+        var usable = items.FindAll(item => OsdsBelow(item).Any(isUsable));
+        if (choice.Backtracks)
         {
-            return new Shortage(choice, bucket, choice.CountNeeded(shards), usable, [.. items.Except(usable)]);
+            // CRUSH leaves an item in which the later steps fail, and tries another one.
+            usable.RemoveAll(item => FindShortageIn(item, later, choice.MaxShards, isUsable) is not null);
+        }
+
+        var needed = choice.CountNeeded(shards);
+        if (usable.Count < needed)
+        {
+            return new Shortage(choice, bucket, needed, usable, [.. items.Except(usable)]);
+        }
+
+        if (choice.Backtracks)
+        {
+            return null;
         }
 
         // CRUSH picks a bucket by its weight, and keeps it even if the next step finds too few OSDs in it.
-        var picked = items.Where(item => !choice.Backtracks && _crush.BucketOf(item)?.Weight > 0);
-        return picked.Select(Inner).FirstOrDefault(static inner => inner is not null);
-
-        Shortage? Inner(int item) => Check(later, item, choice.MaxShards, isUsable);
+        return items.Where(item => _crush.BucketOf(item)?.Weight > 0)
+            .Select(item => FindShortageIn(item, later, choice.MaxShards, isUsable))
+            .FirstOrDefault(static found => found is not null);
     }
 }

@@ -54,30 +54,56 @@ internal static class CrushBucketJson
         return nodes;
     }
 
-    /// <summary>From the lightest item up, each straw grows with the weight that the heavier items have in excess.</summary>
-    /// <param name="version">Version 0 miscounts the heavier items if weights repeat or are zero, and placement depends on that.</param>
+    /// <summary>From the lightest weight up, the straw grows with the weight that the heavier items have in excess.</summary>
     private static uint[] StrawLengths(uint[] weights, byte version)
     {
-        var ascending = weights.Index().Where(static item => item.Item > 0).OrderBy(static item => item.Item).ToList();
-        var repeats = weights.CountBy(static weight => weight).ToDictionary();
-        var lengths = new uint[weights.Length];
-        var heavier = version == 0 ? weights.Length : ascending.Count;
-        var (length, covered, coveredUpTo) = (1.0, 0.0, 0u);
-        foreach (var (rank, (position, weight)) in ascending.Index())
+        var groups = weights.Where(static weight => weight > 0).CountBy(static weight => weight).OrderBy(static pair => pair.Key).ToList();
+        int[] sizes = [.. groups.Select(static pair => pair.Value)];
+        var counts = version == 0 ? CountAsVersion0(sizes, weights.Length) : CountAtLeastAsHeavy(sizes);
+
+        Dictionary<uint, uint> lengthOfWeight = [];
+        var length = 1.0;
+        var lighter = 0u;
+        var covered = 0.0; // The sum of all weights, if each is cut off at the lighter weight.
+        foreach (var ((weight, _), count) in groups.Zip(counts))
         {
-            var lighter = rank > 0 ? ascending[rank - 1].Item : 0;
-            if (rank > 0 && (version > 0 || weight != lighter))
+            if (lighter > 0)
             {
-                covered += (double)(lighter - coveredUpTo) * heavier;
-                coveredUpTo = lighter;
-                heavier -= version == 0 ? repeats[weight] : 1;
-                var excess = unchecked((uint)heavier * (weight - lighter));
-                length *= Math.Pow(1 / (covered / (covered + excess)), 1.0 / heavier);
+                var excess = unchecked((uint)count * (weight - lighter));
+                length *= Math.Pow(1 / (covered / (covered + excess)), 1.0 / count);
             }
 
-            lengths[position] = (uint)(length * 0x10000);
+            lengthOfWeight[weight] = (uint)(length * 0x10000);
+            covered += (double)(weight - lighter) * count;
+            lighter = weight;
         }
 
-        return lengths;
+        return [.. weights.Select(weight => lengthOfWeight.GetValueOrDefault(weight))];
+    }
+
+    /// <summary>For each group of items with equal weight, from the lightest up: the number of items in it and in heavier groups.</summary>
+    private static IEnumerable<int> CountAtLeastAsHeavy(int[] groupSizes)
+    {
+        var remaining = groupSizes.Sum();
+        foreach (var size in groupSizes)
+        {
+            yield return remaining;
+            remaining -= size;
+        }
+    }
+
+    /// <summary>
+    /// The same count with the two mistakes of <c>straw_calc_version</c> 0, on which the placement of old clusters depends. It includes
+    /// items without weight, and subtracts each group itself instead of the lighter group before it.
+    /// </summary>
+    private static IEnumerable<int> CountAsVersion0(int[] groupSizes, int allItems)
+    {
+        var remaining = allItems;
+        yield return remaining;
+        foreach (var size in groupSizes.Skip(1))
+        {
+            remaining -= size;
+            yield return remaining;
+        }
     }
 }
