@@ -6,6 +6,7 @@ using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Runs.Logs;
 using MgrPlatform.Wire.Maps.Mgr;
@@ -188,7 +189,7 @@ public sealed class DevManagers(
         StateDirectory = directory.Daemon(name),
         LogDirectory = directory.FullPath,
         PluginPaths = options.HasBundledModules
-            ? options.PluginPaths.Add(Path.Combine(AppContext.BaseDirectory, "plugins"))
+            ? options.PluginPaths.Add(PluginCatalog.BundledPath)
             : options.PluginPaths,
         Python = options.Python,
         Node = options.Node,

@@ -3,6 +3,7 @@ using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Settings;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Threading;
 using Microsoft.Extensions.Logging;
 
@@ -27,7 +28,7 @@ internal static class ManagerService
     {
         Configuration = configuration,
         StateDirectory = Path.GetFullPath(configuration.Get("mgr_data", $"/var/lib/ceph/mgr/ceph-{configuration.Name.Id}")),
-        PluginPaths = [.. pluginPaths.Select(Path.GetFullPath), Path.Combine(AppContext.BaseDirectory, "plugins")],
+        PluginPaths = [.. pluginPaths.Select(Path.GetFullPath), PluginCatalog.BundledPath],
 
         // The admin socket is skipped if its directory is missing. The manager still receives commands over the network.
         AdminSocket =

@@ -19,7 +19,7 @@ internal static class DeclarationRecorder
         var recorded = RecordedDeclarations.Read(file);
         Dictionary<PluginLanguage, string> sdks = [];
         List<(Plugin Plugin, string Files, string Sdk)> outdated = [];
-        foreach (var plugin in PluginCatalog.Scan([Path.Combine(AppContext.BaseDirectory, "plugins")]).Values)
+        foreach (var plugin in PluginCatalog.Scan([PluginCatalog.BundledPath]).Values)
         {
             if (!sdks.TryGetValue(plugin.Language, out var sdk))
             {

@@ -111,7 +111,7 @@ internal sealed class LiveDevSession(Plugin plugin, DevOptions options, string[]
         var host = new ModuleHostOptions
         {
             PluginPaths =
-                [plugin.Folder, .. Others.Select(static other => other.Folder), Path.Combine(ModuleCandidate.BundledPath, "rest")],
+                [plugin.Folder, .. Others.Select(static other => other.Folder), Path.Combine(PluginCatalog.BundledPath, "rest")],
             StateDirectory = Path.Combine(directory.FullPath, "state"),
             LogDirectory = directory.FullPath,
             SdkDirectory = SdkDirectory.FullPath,

@@ -101,7 +101,7 @@ internal sealed class OtherModules : IDisposable
             return package.Plugin;
         }
 
-        var bundled = Path.Combine(AppContext.BaseDirectory, "plugins", path);
+        var bundled = Path.Combine(PluginCatalog.BundledPath, path);
         return SinglePlugin.Read(!Directory.Exists(path) && PluginCatalog.IsValidName(path) && Directory.Exists(bundled) ? bundled : path);
     }
 }

@@ -18,8 +18,6 @@ internal sealed class ModuleCandidate(string folder, string? package, bool isGiv
     private readonly SavedDeclarations? _cache = !isGiven && UserCache.Folder is { } cache ? new SavedDeclarations(cache) : null;
     private ModuleDeclarations? _declarations;
 
-    public static string BundledPath => Path.Combine(AppContext.BaseDirectory, "plugins");
-
     public string Name { get; private init; } = Path.GetFileName(folder);
 
     public string Folder => folder;
@@ -81,9 +79,10 @@ internal sealed class ModuleCandidate(string folder, string? package, bool isGiv
 
     private static string Letters(string name) => string.Concat(name.Split('-', '_'));
 
-    private static IEnumerable<ModuleCandidate> Bundled() => (Directory.Exists(BundledPath) ? Directory.GetDirectories(BundledPath) : [])
-        .Order(StringComparer.Ordinal)
-        .Select(static path => new ModuleCandidate(path, package: null, isGiven: false));
+    private static IEnumerable<ModuleCandidate> Bundled() =>
+        (Directory.Exists(PluginCatalog.BundledPath) ? Directory.GetDirectories(PluginCatalog.BundledPath) : [])
+            .Order(StringComparer.Ordinal)
+            .Select(static path => new ModuleCandidate(path, package: null, isGiven: false));
 
     private static IEnumerable<ModuleCandidate> Indexed(string scratch)
     {

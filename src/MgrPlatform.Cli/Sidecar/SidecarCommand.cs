@@ -49,7 +49,7 @@ internal sealed class SidecarCommand(
             run.WarnOfMissingInterpreters(parsed);
             var host = new ModuleHostOptions
             {
-                PluginPaths = [.. (parsed.GetValue(plugins) ?? []).Select(FullPath), ModuleCandidate.BundledPath],
+                PluginPaths = [.. (parsed.GetValue(plugins) ?? []).Select(FullPath), PluginCatalog.BundledPath],
                 StateDirectory = Path.Combine(directory.FullPath, "state"),
                 LogDirectory = Path.Combine(directory.FullPath, "state", "log"),
                 SdkDirectory = SdkDirectory.FullPath,

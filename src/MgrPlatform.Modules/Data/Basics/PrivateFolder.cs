@@ -21,6 +21,17 @@ internal static class PrivateFolder
         return path;
     }
 
+    /// <summary>Like <see cref="Ensure"/>, but first deletes the directory with all that it contains.</summary>
+    public static string Recreate(string path)
+    {
+        if (Directory.Exists(path))
+        {
+            Directory.Delete(path, recursive: true);
+        }
+
+        return Ensure(path);
+    }
+
     /// <summary>Like <see cref="Ensure"/>, for a directory that the caller can do without.</summary>
     /// <returns>False if that needs a write, and the disk is full or read-only.</returns>
     public static bool TryEnsure(string path)

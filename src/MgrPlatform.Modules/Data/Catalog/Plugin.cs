@@ -27,7 +27,7 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
     public PluginOrigin Origin { get; init; }
 
     /// <summary>It is in the directory of the modules that are shipped with mgrp.</summary>
-    public bool IsBundled => Path.GetDirectoryName(Folder) == Path.Combine(AppContext.BaseDirectory, "plugins");
+    public bool IsBundled => Path.GetDirectoryName(Folder) == PluginCatalog.BundledPath;
 
     /// <summary>It also runs on a standby manager.</summary>
     public bool ServesStandby { get; init; }

@@ -7,6 +7,9 @@ namespace MgrPlatform.Modules.Data.Catalog;
 /// <summary>Finds plugins in the plugin paths. It keeps no state, so the host compares the results of successive scans.</summary>
 public static class PluginCatalog
 {
+    /// <summary>The directory of the modules that are shipped with mgrp.</summary>
+    public static string BundledPath { get; } = Path.Combine(AppContext.BaseDirectory, "plugins");
+
     /// <summary>
     /// Every plugin below the paths; of two with one name the first path's wins. A path may also be a plugin folder itself.
     /// </summary>

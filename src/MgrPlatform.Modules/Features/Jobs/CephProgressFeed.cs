@@ -31,13 +31,13 @@ internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver
     private static async Task SendAsync(
         ModuleAgent progress, ImmutableArray<JobStatus> before, ImmutableArray<JobStatus> jobs, CancellationToken stopping)
     {
-        var (shownBefore, shown) = (JobStatus.WithProgressEvent(before), JobStatus.WithProgressEvent(jobs));
-        foreach (var status in shown.Except(shownBefore))
+        var (updated, ended) = JobStatus.CompareProgress(before, jobs, EventId);
+        foreach (var status in updated)
         {
             await CallAsync(progress, "update", [EventId(status), ModuleText.OneLine(status.Job.Title), status.Job.Progress], stopping);
         }
 
-        foreach (var id in shownBefore.Select(EventId).Except(shown.Select(EventId)))
+        foreach (var id in ended)
         {
             var phase = jobs.FirstOrDefault(status => status.Job.IsFinished && EventId(status) == id)?.Job.Phase;
             if (phase == JobRecord.Done)

@@ -117,13 +117,13 @@ internal sealed class JobReports(
     {
         var measured = jobs.RemoveAll(static status => status.Job.IsFinished && !status.HasFailed);
         metrics.SetHostMetrics(module, measured.IsEmpty ? null : ToMetrics(measured));
-        var (shownBefore, shown) = (JobStatus.WithProgressEvent(before), JobStatus.WithProgressEvent(jobs));
-        foreach (var status in shown.Except(shownBefore))
+        var (updated, ended) = JobStatus.CompareProgress(before, jobs, EventId);
+        foreach (var status in updated)
         {
             backend.UpdateProgress(ToEvent(status));
         }
 
-        foreach (var id in shownBefore.Select(EventId).Except(shown.Select(EventId)))
+        foreach (var id in ended)
         {
             backend.CompleteProgress(id);
         }

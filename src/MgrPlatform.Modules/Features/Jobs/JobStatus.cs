@@ -51,10 +51,18 @@ internal sealed record JobStatus(string Module, JobRecord Job, string? WaitingFo
         }
     }
 
-    /// <summary>The jobs of a module that have a progress event, in <c>ceph -s</c> and in Ceph's <c>progress</c> module.</summary>
-    /// <remarks>Only the oldest do, because every report to the monitors has all events.</remarks>
-    public static List<JobStatus> WithProgressEvent(IEnumerable<JobStatus> jobs) =>
-        [.. jobs.Where(static status => status.Job is { IsFinished: false, Progress: not null }).Take(MaxProgressEvents)];
+    /// <summary>How a module's progress events change, in <c>ceph -s</c> and in Ceph's <c>progress</c> module.</summary>
+    /// <returns>The jobs whose event is new or different, and the IDs of the events that have ended.</returns>
+    public static (IEnumerable<JobStatus> Updated, IEnumerable<string> Ended) CompareProgress(
+        IEnumerable<JobStatus> before, IEnumerable<JobStatus> after, Func<JobStatus, string> eventId)
+    {
+        var (shownBefore, shown) = (WithProgressEvent(before), WithProgressEvent(after));
+        return (shown.Except(shownBefore), shownBefore.Select(eventId).Except(shown.Select(eventId)));
+
+        // Only the oldest jobs have an event, because every report to the monitors has all events.
+        static List<JobStatus> WithProgressEvent(IEnumerable<JobStatus> jobs) =>
+            [.. jobs.Where(static status => status.Job is { IsFinished: false, Progress: not null }).Take(MaxProgressEvents)];
+    }
 
     /// <summary>Writes its members into the current object, except for the state.</summary>
     public void Write(Utf8JsonWriter writer)

@@ -13,16 +13,8 @@ internal static class RadosFiles
 
     /// <summary>Creates that folder, empty, so that a run's sandbox can get a rule for it.</summary>
     /// <param name="runDirectory">The directory of the run's socket.</param>
-    public static string CreateFolder(string runDirectory)
-    {
-        var folder = runDirectory + Suffix;
-        if (Directory.Exists(folder))
-        {
-            Directory.Delete(folder, recursive: true); // A module that is installed again repeats its run numbers.
-        }
-
-        return PrivateFolder.Ensure(folder);
-    }
+    public static string CreateFolder(string runDirectory) =>
+        PrivateFolder.Recreate(runDirectory + Suffix); // A module that is installed again repeats its run numbers.
 
     /// <summary>Replaces a file atomically, because another run may be reading it.</summary>
     /// <returns>The file's path.</returns>

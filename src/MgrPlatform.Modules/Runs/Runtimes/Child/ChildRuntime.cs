@@ -50,7 +50,7 @@ internal sealed class ChildRuntime(
         deadline.CancelAfter(start.UsesDebugger ? Timeout.InfiniteTimeSpan : timeout);
 
         var folder = Path.Combine(folders.FullName, $"{start.Plugin.Name}.{start.Run}");
-        CreatePrivate(folder);
+        PrivateFolder.Recreate(folder);
         var (path, token) = (Path.Combine(folder, "s"), Convert.ToHexString(RandomNumberGenerator.GetBytes(16)));
         plan = plan.WriteFiles(folder);
         var environment = OwnProcess.Inherited.SetItems(plan.Environment);
@@ -138,16 +138,6 @@ internal sealed class ChildRuntime(
             await runner.DisposeAsync();
             throw;
         }
-    }
-
-    private static void CreatePrivate(string folder)
-    {
-        if (Directory.Exists(folder))
-        {
-            Directory.Delete(folder, recursive: true);
-        }
-
-        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
 
     private static string AttachLine(RunnerStart start, LaunchPlan plan, string socket, string token) =>
