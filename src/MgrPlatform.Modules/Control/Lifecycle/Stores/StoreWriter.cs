@@ -147,7 +147,8 @@ internal sealed class StoreWriter(HostEnvironment env)
         {
             var json = Encoding.UTF8.GetBytes(text);
             var pieces = Convert.ToBase64String(json).Chunk(size).Select(static piece => new string(piece)).ToList();
-            await SetAllAsync(pieces.Select((piece, number) => ($"{TransactionRecord.PieceRecords.Prefix}{name}/{number}", (string?)piece)));
+            var prefix = $"{TransactionRecord.PieceRecords.Prefix}{name}/";
+            await SetAllAsync(pieces.Select((piece, number) => ($"{prefix}{number}", (string?)piece)));
             return TransactionRecord.Records.Encode(
                 new TransactionRecord(TransactionRecord.CurrentFormat, null, pieces.Count, TransactionRecord.ChecksumOf(json)));
         }
