@@ -20,6 +20,12 @@ public sealed class KeyMatrixTests
         $"{Quotas}/action", "/api/v2/module/other/action",
     ];
 
+    /// <summary>Paths below mounts, whose first segment is the mount's permission.</summary>
+    private static readonly string[] Mounted = ["r/a.b/c%2Fd", "%72/x", "r%2Fx/y", "rw/", "rw//r", "%61dmin/x"];
+
+    /// <summary>Some parser would resolve each of these to another path, so none may reach a module.</summary>
+    private static readonly string[] Dotted = ["r/../admin", "r/%2e%2E/admin", "r/..%2Fadmin", "r/x%5C..", "r/./x"];
+
     private readonly ManualTimeProvider _time = new(DateTimeOffset.UtcNow);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -50,7 +56,8 @@ public sealed class KeyMatrixTests
     {
         await using var rest = await StartAsync();
         var paths = rest.Host.Module.Routes(requests: null!, Token, Token).SelectMany(static route => Examples(route.Path))
-            .Concat(Private).Concat(["/", "/nowhere"]).Distinct().ToList();
+            .Concat(Private).Concat(["/", "/nowhere"]).Concat(Mounted.Concat(Dotted).Select(static path => $"{Quotas}/routes/{path}"))
+            .Distinct().ToList();
         Assert.Contains($"{Quotas}/routes/admin", paths);
         List<string> wrong = [];
 
@@ -62,11 +69,16 @@ public sealed class KeyMatrixTests
             _time.Advance(TimeSpan.FromMinutes(1));
             foreach (var (path, method) in batch)
             {
-                using var request = new HttpRequestMessage(new HttpMethod(method), path);
+                var asWritten = new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true };
+                var url = new Uri(client.BaseAddress!.GetLeftPart(UriPartial.Authority) + path, asWritten);
+                using var request = new HttpRequestMessage(new HttpMethod(method), url);
                 using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Token);
                 var status = (int)response.StatusCode;
                 var expected = rights is null ? 401 : Allows(rights.Split(' '), method, path) ? Admitted : 403;
-                if ((status is 401 or 403 or 429 ? status : Admitted) != expected)
+                var isRight = rights is not null && Array.Exists(Dotted, path.EndsWith)
+                    ? status is 400 or 403
+                    : (status is 401 or 403 or 429 ? status : Admitted) == expected;
+                if (!isRight)
                 {
                     wrong.Add($"{method} {path}: {status}");
                 }
@@ -79,16 +91,21 @@ public sealed class KeyMatrixTests
     private static bool Allows(string[] rights, string method, string path)
     {
         var hasCluster = rights.Contains("cluster");
-        if (path.Split('/') is [_, _, _, "module", var module, "routes", var permission])
+        if (path.Split('/') is [_, _, _, "module", var module, "routes", var first, ..])
         {
+            var permission = PermissionOf(first);
+
             // No route has the method OPTIONS, so it gets status 405 from a key that may use the path at all.
-            var mayUsePath = hasCluster || (module == "quotas" && (rights.Contains(permission) || !rights.Contains("prefix")));
+            var mayUsePath = hasCluster
+                || (module == "quotas" && (rights.Contains(Uri.UnescapeDataString(first)) || !rights.Contains("prefix")));
             return mayUsePath && (method == "OPTIONS" || rights.Contains(permission));
         }
 
         var isRead = method is "GET" or "HEAD";
         return hasCluster ? rights.Contains("admin") || (isRead && !Private.Contains(path)) : isRead && path == $"{Quotas}/openapi.json";
     }
+
+    private static string PermissionOf(string segment) => Uri.UnescapeDataString(segment) is ("r" or "admin") and var name ? name : "rw";
 
     private static IEnumerable<string> Examples(string pattern) => pattern.Split('/').Skip(1).Aggregate(
         (IEnumerable<string>)[""],
@@ -120,12 +137,12 @@ public sealed class KeyMatrixTests
             ? CommandReply.Success("""[{"name": "quotas", "state": "running"}]""")
             : otherCommands(target, command);
 
-        // The path is the route's permission. The manager decides by what rest reports about the key, as RouteCallsTests shows.
-        setup.AnswerRoute = static call => call switch
+        // The path begins with its permission. The manager decides by what rest reports about the key; see RouteCallsTests and MountTests.
+        setup.AnswerRoute = static call => (PermissionOf(call.Path.Split('/')[1]), call) switch
         {
-            { Path: "/admin", KeyKind: not (ApiKeyKind.Full or ApiKeyKind.ModuleAdmin) } =>
+            ("admin", { KeyKind: not (ApiKeyKind.Full or ApiKeyKind.ModuleAdmin) }) =>
                 throw new ModuleCallException(-ErrorCode.PermissionDenied, "only for administrators"),
-            { Path: not "/r", MayWrite: false } => throw new ModuleCallException(-ErrorCode.AccessDenied, "needs write permission"),
+            (not "r", { MayWrite: false }) => throw new ModuleCallException(-ErrorCode.AccessDenied, "needs write permission"),
             _ => new RouteCallResult(200, new Dictionary<string, string>(), []),
         };
     });

@@ -165,6 +165,25 @@ public sealed class MountTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task In_a_reload_even_a_read_waits_until_the_new_run_starts()
+    {
+        FakeRunner.Call? held = null;
+        _handler = call => held = call;
+        var old = (FakeRunner)_shop.Current!.Runner;
+        var first = CallAsync("GET", "/app/x");
+        _handler = static call => call.Reply("{}");
+        Assert.Null(await _shop.ReloadAsync(TestContext.Current.CancellationToken));
+
+        var second = CallAsync("GET", "/app/x");
+
+        Assert.Equal(1, _shop.Gate.Held);
+        held!.Reply("{}");
+        await first;
+        old.Kill("it has exited");
+        Assert.Equal(200, (int)(await second)["status"]!);
+    }
+
+    [Fact]
     public async Task Only_a_change_is_audited()
     {
         await CallAsync("GET", "/app/x");

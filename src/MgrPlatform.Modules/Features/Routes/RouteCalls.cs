@@ -108,8 +108,9 @@ internal sealed class RouteCalls(
 
         return reply!;
 
-        // CallGate may repeat such a request, which it could not do with a stream.
-        bool OnlyReads(ModuleRun run) => request is { Method: "GET", Body.Pipe: null };
+        // CallGate may repeat such a request, which it could not do with a stream. An application does not run before its run has opened.
+        bool OnlyReads(ModuleRun run) =>
+            request is { Method: "GET", Body.Pipe: null } && run.Declarations.All<RouteDeclaration>().All(static one => one.Mount is null);
 
         RouteReply? Refuse()
         {

@@ -14,6 +14,9 @@ public sealed record RunnerCall(Task<JsonElement> Reply, Action Cancel)
     /// <summary>Completes <see cref="Reply"/> without a result, for a cancelled call that will get no response.</summary>
     public Action Forget { get; init; } = static () => { };
 
+    /// <summary>If set, it replaces <see cref="Cancel"/> for a request to a mounted application.</summary>
+    internal Action? CancelInApplication { get; init; }
+
     /// <summary>Once <see cref="Reply"/> has succeeded, returns the body next to it, if any. The caller disposes that.</summary>
     internal Func<MessageBody?>? ReadBody { get; init; }
 

@@ -27,7 +27,8 @@ internal sealed record QueuedCall(string Method, string Name, Action<Utf8JsonWri
     public RunnerCall SendTo(IRunner runner, TimeSpan remaining, bool isPipelined)
     {
         Action<Utf8JsonWriter> write = TakesStream ? Write : writer => WriteWithTimes(writer, remaining, isPipelined);
-        return Body is null ? runner.Begin(Method, write) : runner.Begin(Method, write, Body);
+        var call = Body is null ? runner.Begin(Method, write) : runner.Begin(Method, write, Body);
+        return IsForApplication && call.CancelInApplication is { } cancel ? call with { Cancel = cancel } : call;
     }
 
     private void WriteWithTimes(Utf8JsonWriter writer, TimeSpan remaining, bool isPipelined)

@@ -138,7 +138,8 @@ internal sealed class ChildRunner(RunLaunch launch, string folder, MessageFiles 
             PluginLanguage.DotNet => call, // This runner also replies to cancelled calls.
             _ when method is "schedule" or "job" => call, // Every runner responds when the handler has ended; the next call waits.
             // A command in Python cannot be stopped. Only its reply, however late, shows that the module is free again.
-            PluginLanguage.Python when method is "command" or "route" => call with { Cancel = static () => { } },
+            PluginLanguage.Python when method is "command" or "route" =>
+                call with { Cancel = static () => { }, CancelInApplication = call.Cancel },
             _ => call with { Cancel = () => _ = CancelAsync(call) },
         };
     }
