@@ -32,7 +32,8 @@ public sealed class MountRequestTests
     [InlineData("/admin", "ada", "read_only", 403, "")]
     [InlineData("/admin", "ada", "", 403, "")]
     [InlineData("/user", "bob", "module", 200, "bob module")]
-    [InlineData("/user", "", "full", 403, "")]
+    [InlineData("/admin", "", "full", 200, " full")]
+    [InlineData("/user", "", "", 403, "")]
     [InlineData("/forbid", "ada", "full", 403, "")]
     public async Task The_key_is_the_user_for_authorization(string path, string caller, string kind, int status, string text)
     {

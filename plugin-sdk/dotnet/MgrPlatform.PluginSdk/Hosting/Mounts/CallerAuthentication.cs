@@ -27,7 +27,9 @@ internal sealed class CallerAuthentication : IAuthenticationHandler
     /// <summary>Sets the user before any middleware runs, so that it is there whatever the application's default scheme is.</summary>
     public static void SetUser(IFeatureCollection features, JsonElement request)
     {
-        if (Replies.Text(request, "caller") is not { Length: > 0 } caller)
+        // If the operator has disabled authentication, the caller is empty and has a full key's rights.
+        var (caller, kind) = (Replies.Text(request, "caller") ?? "", Replies.Text(request, "key_kind") ?? "");
+        if (caller is "" && kind is "")
         {
             return;
         }
@@ -35,7 +37,7 @@ internal sealed class CallerAuthentication : IAuthenticationHandler
         var identity = new ClaimsIdentity(Scheme);
         Add(ClaimTypes.Name, caller);
         Add(ClaimTypes.NameIdentifier, caller);
-        if (Replies.Text(request, "key_kind") is { Length: > 0 } kind)
+        if (kind is not "")
         {
             Add(ClaimTypes.Role, kind);
         }
