@@ -34,6 +34,18 @@ public sealed class UnloadTests
         Assert.DoesNotContain(contexts, static context => context.IsAlive);
     }
 
+    [Fact]
+    public async Task A_module_that_must_be_unloaded_cannot_mount_an_application()
+    {
+        var code = new PluginCode(typeof(Sample).Assembly.Location, isUnloadable: true);
+        var module = code.Assembly.GetType(typeof(MountLifeCycleTests.Service).FullName!)!;
+        await using var instance = ModuleInstance.Create(module, new Channel(), TimeProvider.System);
+
+        var error = await Assert.ThrowsAsync<ModuleCallException>(() => AskAsync(instance, "initialize", """{"module": "a"}"""));
+
+        Assert.Contains("Service.MountAsync needs a separate process", error.Message, StringComparison.Ordinal);
+    }
+
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static async Task<WeakReference> UseAsync()
     {

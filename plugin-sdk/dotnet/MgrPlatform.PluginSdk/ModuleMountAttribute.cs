@@ -3,7 +3,7 @@ namespace MgrPlatform.PluginSdk;
 /// <summary>
 /// Serves an ASP.NET Core application below a path of the module's routes, without a port. The method takes a
 /// <c>WebApplicationBuilder</c>, and returns the <c>WebApplication</c> that it has built from it, or a task of that. It must not run the
-/// application.
+/// application. The module needs its own process, so its manifest must not set <c>shared</c> or <c>host</c> isolation.
 /// <para>The method is called when the module starts on the active manager, and requests wait until the application has started. If it
 /// fails to start or stops itself, the module is restarted. The application is stopped before the module's <c>ShutdownAsync</c>, and gets
 /// half of the shutdown timeout for that.</para>

@@ -50,6 +50,15 @@ public sealed class AdminController(ModuleHost host) : ControllerBase
     public string WhoAmI() => $"{User.Identity!.Name} {User.FindFirstValue(ClaimTypes.Role)}";
 
     [HttpPost("flags")]
-    public async Task<int> SetAsync(Flag flag, CancellationToken ct) =>
-        (await host.SendCommandAsync(CephTarget.Mon, new() { ["prefix"] = "osd set", ["key"] = flag.Name }, ct)).Code;
+    public async Task<ActionResult<int>> SetAsync(Flag flag, CancellationToken ct)
+    {
+        try
+        {
+            return (await host.SendCommandAsync(CephTarget.Mon, new() { ["prefix"] = "osd set", ["key"] = flag.Name }, ct)).Code;
+        }
+        catch (ModuleCallException refused)
+        {
+            return Conflict(refused.Message);
+        }
+    }
 }

@@ -101,6 +101,14 @@ internal sealed class MountTable
             throw Invalid(method, $"has [ModuleMount]; declare it as 'WebApplication {method.Name}(WebApplicationBuilder builder)'.");
         }
 
+        // ASP.NET Core keeps an application's types in static caches. Under a debugger, the module is the entry assembly and may leak.
+        var assembly = _owner.Module.GetType().Assembly;
+        if (assembly.IsCollectible && assembly != Assembly.GetEntryAssembly())
+        {
+            throw Invalid(
+                method, "needs a separate process, because ASP.NET Core cannot be unloaded; remove \"isolation\" from plugin.json.");
+        }
+
         if (!_applications.TryAdd(mount.Path ?? "", new MountedApplication(_owner, method)))
         {
             throw Invalid(method, $"is a second application at '{mount.Path}'; remove one.");

@@ -15,6 +15,9 @@ internal sealed class ResponseSender(ResponseHead head)
     private const int MaxHeldBytes = 64 << 10;
     private static readonly TimeSpan HoldTime = TimeSpan.FromMilliseconds(5);
 
+    // The serializer flushes every value. With a longer time, many requests share one wake-up of the timer thread.
+    private static readonly TimeSpan JsonHoldTime = TimeSpan.FromMilliseconds(50);
+
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _aborted = new();
 
@@ -71,10 +74,12 @@ internal sealed class ResponseSender(ResponseHead head)
                 return;
             }
 
-            if (MayHold && !RouteHeaderRules.IsEventStream(head.Headers.ContentType))
+            var type = head.Headers.ContentType.ToString();
+            if (MayHold && !RouteHeaderRules.IsEventStream(type))
             {
+                var time = type.StartsWith("application/json;", StringComparison.Ordinal) ? JsonHoldTime : HoldTime;
                 _timer ??= TimeProvider.System.CreateTimer(
-                    static sender => ((ResponseSender)sender!).StartStream(), this, HoldTime, Timeout.InfiniteTimeSpan);
+                    static sender => ((ResponseSender)sender!).StartStream(), this, time, Timeout.InfiniteTimeSpan);
                 return;
             }
         }
