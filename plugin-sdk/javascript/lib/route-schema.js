@@ -5,6 +5,7 @@
 /** @typedef {(value: any, path: string) => string | undefined} Check Returns what is wrong with a value. */
 
 const NOTES = ['$schema', '$comment', 'title', 'description', 'default', 'examples', 'deprecated', 'format'];
+const BINARY = 'application/octet-stream';
 const NUMBER = /^-?\d+(\.\d+)?([eE][-+]?\d+)?$/;
 
 /** @param {unknown} value @returns {value is Schema} */
@@ -104,13 +105,48 @@ function compile(schema) {
   return (value, path) => firstProblem(checks, (check) => check(value, path));
 }
 
-/** A text that is not of the schema's type stays as it is, so that the check refuses it. @param {string} text @param {Schema} [schema] */
-function fromText(text, schema) {
-  const types = [schema?.type].flat();
-  if (NUMBER.test(text) && (types.includes('integer') || types.includes('number'))) {
+/** The alternatives of a schema. Each has a `type`, unless it allows all types. @param {unknown} schema @returns {Schema[]} */
+function choicesOf(schema) {
+  const { anyOf, oneOf: choices = anyOf, ...common } = isObject(schema) ? schema : {};
+  if (Array.isArray(choices)) {
+    return choices.flatMap((choice) => choicesOf({ ...common, ...choice }));
+  }
+  const values = 'const' in common ? [common.const] : common.enum;
+  if (!Array.isArray(values)) {
+    return [common];
+  }
+  return Object.keys(TYPES).filter((type) => values.some(TYPES[type])).map((type) => ({ ...common, type }));
+}
+
+/** A text that is of none of the types stays as it is, so that the check refuses it. @param {string} text @param {string[]} types */
+function fromText(text, types) {
+  if (NUMBER.test(text) && (types.includes('number') || (types.includes('integer') && Number.isInteger(Number(text))))) {
     return Number(text);
   }
   return types.includes('boolean') && ['true', 'false'].includes(text) ? text === 'true' : text;
+}
+
+/**
+ * A URL has only texts, so they are read as each alternative would need them, until one is valid.
+ * @param {unknown} schema
+ * @returns {(texts: string[]) => unknown} Returns undefined if there are several texts, and the schema allows no list.
+ */
+function compileReader(schema) {
+  const check = compile(schema);
+  /** @type {((texts: string[]) => unknown)[]} */
+  const readers = [];
+  for (const choice of choicesOf(schema)) {
+    const types = [choice.type].flat();
+    if (types.includes('array')) {
+      const readItem = compileReader(choice.items ?? true);
+      readers.push((texts) => texts.map((text) => readItem([text])));
+    }
+    readers.push((texts) => (texts.length === 1 ? fromText(texts[0], types) : undefined));
+  }
+  return (texts) => {
+    const values = readers.map((read) => read(texts)).filter((value) => value !== undefined);
+    return values.find((value) => check(value, '') === undefined) ?? values[0];
+  };
 }
 
 /** @param {Schema} schema @returns {(texts: [string, string][], path: string) => string | undefined} */
@@ -119,16 +155,19 @@ function compileParameters(schema) {
     throw new TypeError('"params" and "query" must be JSON Schemas with "properties"');
   }
   const check = compile(schema);
-  return (texts, path) => {
+  const readers = new Map(Object.entries(schema.properties).map(([name, member]) => [name, compileReader(member)]));
+  return (pairs, path) => {
+    /** @type {Record<string, string[]>} */
+    const given = Object.create(null);
+    for (const [name, text] of pairs) {
+      (given[name] ??= []).push(text);
+    }
     const values = Object.create(null);
-    for (const [name, text] of texts) {
-      const member = Object.hasOwn(schema.properties, name) ? schema.properties[name] : undefined;
-      if (member?.type === 'array') {
-        (values[name] ??= []).push(fromText(text, member.items));
-      } else if (member !== undefined && name in values) {
+    for (const [name, texts] of Object.entries(given)) {
+      const read = readers.get(name);
+      values[name] = read === undefined ? texts.at(-1) : read(texts);
+      if (values[name] === undefined) {
         return `${path}.${name} is given more than once`;
-      } else {
-        values[name] = fromText(text, member);
       }
     }
     return check(values, path);
@@ -164,14 +203,15 @@ function contentOf(schema) {
   if (schema === null) {
     return {};
   }
-  const text = schema.format === 'binary' ? 'application/octet-stream' : 'text/plain';
-  return { [schema.contentMediaType ?? (schema.type === 'string' ? text : 'application/json')]: schema };
+  const media = choicesOf(schema).flatMap((choice) => [choice.type].flat().map((type) =>
+    choice.contentMediaType ?? (type !== 'string' ? 'application/json' : choice.format === 'binary' ? BINARY : 'text/plain')));
+  return Object.fromEntries(media.map((name) => [name, schema]));
 }
 
 /** @param {import('./routes.js').RouteDeclaration} declaration @param {Schema} [schema] */
 function describeBody({ method, max_body_bytes: maxBodyBytes }, schema) {
   if (maxBodyBytes !== undefined) {
-    return { body: { required: true, media: 'application/octet-stream', schema: { type: 'string', format: 'binary' } } };
+    return { body: { required: true, media: BINARY, schema: { type: 'string', format: 'binary' } } };
   }
   const hasBody = schema !== undefined || !['GET', 'DELETE'].includes(method);
   return hasBody ? { body: { required: schema !== undefined, schema: schema ?? {} } } : {};

@@ -2,6 +2,7 @@
 
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
+const { compileRequest } = require('../lib/route-schema.js');
 const { declareRoutes, describeRoutes } = require('../lib/routes.js');
 const { FakeHost, moduleWith } = require('./fake-host.js');
 
@@ -40,6 +41,36 @@ test('A request that does not match the schema gets status 400 and does not reac
   ]) {
     const { status, json } = await put(changes);
     assert.deepEqual([status, json], [400, { error }]);
+  }
+});
+
+test('A parameter is valid if its text fits any alternative', () => {
+  const integer = { type: 'integer', minimum: 1 };
+  for (const [member, valid, invalid] of [
+    [{ anyOf: [integer, { type: 'null' }] }, ['v=5'], ['v=0', 'v=many', 'v=1&v=2']],
+    [{ anyOf: [integer, { const: 'all' }] }, ['v=5', 'v=all'], ['v=1.5', 'v=none']],
+    [{ anyOf: [{ type: 'boolean' }, { type: 'array', items: { enum: [2, 3] } }] }, ['v=true', 'v=2', 'v=2&v=3'], ['v=4', 'v=true&v=2']],
+    [{ enum: ['1', 2, false] }, ['v=1', 'v=2', 'v=false'], ['v=3', 'v=true']],
+    [{ type: ['integer', 'string'], maximum: 5 }, ['v=5', 'v=1.10'], ['v=6']],
+    [{ type: ['array', 'null'], items: integer }, ['v=1', 'v=1&v=2'], ['v=one', 'v=1&v=0']],
+    [{ type: 'integer', anyOf: [{ maximum: 1 }, { minimum: 5 }] }, ['v=1', 'v=5'], ['v=3']],
+  ]) {
+    const check = compileRequest({ query: { properties: { v: member } } }, 'GET /');
+    const accepted = [...valid, ...invalid].filter((query) => check({ params: {}, query: new URLSearchParams(query) }) === undefined);
+    assert.deepEqual(accepted, valid, JSON.stringify(member));
+  }
+});
+
+test('A response has the media type of each of its alternatives', () => {
+  for (const [schema, media] of [
+    [{ enum: ['ok', 'bad'] }, ['text/plain']],
+    [{ type: ['string', 'null'] }, ['text/plain', 'application/json']],
+    [{ oneOf: [{ type: 'string', format: 'binary' }, { type: 'object' }] }, ['application/octet-stream', 'application/json']],
+    [{ type: 'string', contentMediaType: 'text/csv' }, ['text/csv']],
+    [{}, ['application/json']],
+  ]) {
+    const { responses } = describeRoutes(declare({ responses: { 200: schema } })).routes['PUT /shares/{id}'];
+    assert.deepEqual(Object.keys(responses[200]), media);
   }
 });
 
