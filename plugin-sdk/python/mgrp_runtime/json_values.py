@@ -55,5 +55,17 @@ def _from_library(value: Any) -> Any:
     return value
 
 
+def library_schema(cls: type) -> dict[str, Any]:
+    """The JSON Schema of what `plain` makes of an instance. A time has no format, because it may lack the offset."""
+    forms: dict[str, dict[str, Any]] = {
+        "decimal.Decimal": {"type": ["number", "null"]},
+        "datetime.date": {"type": "string", "format": "date"},
+        "datetime.datetime": {"type": "string"},
+        "datetime.time": {"type": "string"},
+        "uuid.UUID": {"type": "string", "format": "uuid"},
+    }
+    return forms.get("%s.%s" % (cls.__module__, cls.__name__), {})
+
+
 def _is_instance(value: Any, module: str, name: str) -> bool:
     return isinstance(value, getattr(sys.modules.get(module), name, ()))

@@ -12,7 +12,7 @@ from typing import Any, Callable
 
 from .argtypes import Argument, _is_union, _without_alias
 from .findings import Findings
-from .json_values import is_dataclass, plain
+from .json_values import is_dataclass, library_schema, plain
 from .tables import Table, Tables
 
 Schema = typing.Dict[str, Any]
@@ -21,6 +21,9 @@ _KINDS = {str: "string", int: "integer", float: "number", bool: "boolean", _NONE
 _EXPECTED = {str: "a string", int: "a whole number", float: "a number", bool: "true or false", _NONE: "null"}
 _SEQUENCES = (list, abc.Sequence)
 _MAPPINGS = (dict, abc.Mapping)
+# A generic class can refer to ever larger instances of itself.
+_MAX_CLASSES = 500
+_MAX_HINT_LENGTH = 200
 
 
 class InvalidRequest(ValueError):
@@ -72,16 +75,23 @@ class Named:
 
     def __init__(self) -> None:
         self.schemas: dict[str, Schema] = {}
-        self._names: dict[tuple[type, bool], str] = {}
+        self._names: dict[tuple[Any, bool], str] = {}
 
-    def refer(self, cls: type, is_input: bool, describe: Callable[[], Schema]) -> Schema:
-        if (cls, is_input) not in self._names:
-            name = cls.__name__ + ("Input" if is_input else "")
+    def refer(self, hint: Any, is_input: bool, describe: Callable[[], Schema]) -> Schema:
+        key = _key_of(hint), is_input
+        if key not in self._names:
+            name = _name_of(hint) + ("Input" if is_input else "")
             name += str(len(self.schemas)) if name in self.schemas else ""
-            self._names[cls, is_input] = name
+            self._names[key] = name
             self.schemas[name] = {}  # Reserves the name while the members are described.
             self.schemas[name] = describe()
-        return {"$ref": "#/components/schemas/" + self._names[cls, is_input]}
+        return {"$ref": "#/components/schemas/" + self._names[key]}
+
+
+def _name_of(hint: Any) -> str:
+    name = getattr(typing.get_origin(hint) or hint, "__name__", "Value")
+    arguments = "And".join(one[:1].upper() + one[1:] for one in map(_name_of, typing.get_args(hint)))
+    return name + "Of" + arguments if arguments else name
 
 
 class Shape:
@@ -107,16 +117,27 @@ class Shape:
 
 
 class Opaque(Shape):
-    """A type that no request can give. As a result, it has the schema `kind`."""
+    """A type that no request can give. `aliases` are those that contain the hint."""
 
-    def __init__(self, hint: Any, kind: Any = None):
+    def __init__(self, hint: Any, aliases: tuple[Any, ...] = ()):
         self.hint = hint
-        self._kind = kind
+        self._aliases = aliases
 
     def schema(self, named: Named, is_input: bool) -> Schema:
-        if self.hint is bytes and is_input:
-            return {"type": "string", "format": "binary"}
-        return {"type": self._kind} if self._kind else {}
+        if is_input:
+            return {"type": "string", "format": "binary"} if self.hint is bytes else {}
+        origin, arguments = typing.get_origin(self.hint) or self.hint, typing.get_args(self.hint)
+        if not isinstance(origin, type):
+            return {}
+        if origin in _MAPPINGS and arguments:
+            return Collection(dict, shape_of(arguments[-1], {}, self._aliases)).schema(named, is_input)
+        if origin is tuple and arguments[1:] == (Ellipsis,):
+            return Collection(list, shape_of(arguments[0], {}, self._aliases)).schema(named, is_input)
+        if _is_record(origin) and len(repr(self.hint)) <= _MAX_HINT_LENGTH and len(named.schemas) < _MAX_CLASSES:
+            return _record_shape(self.hint, {}).schema(named, is_input)
+        if issubclass(origin, (Table, Tables, Findings)):
+            return {"type": ["array", "object"] if issubclass(origin, Table) else "object"}  # A table with a total is an object.
+        return library_schema(origin)
 
 
 class Scalar(Shape):
@@ -141,7 +162,8 @@ class Scalar(Shape):
         return text
 
     def schema(self, named: Named, is_input: bool) -> Schema:
-        return {"type": _KINDS[self.kind]}
+        schema = {"type": _KINDS[self.kind]}
+        return {"anyOf": [schema, {"type": "null"}]} if self.kind is float and not is_input else schema  # NaN is sent as null.
 
     def member(self, key: str | int) -> Shape | None:
         return None
@@ -277,10 +299,11 @@ class Limited(Shape):
 class Record(Shape):
     """A dataclass or a TypedDict."""
 
-    def __init__(self, cls: type, known: dict[Any, Shape]):
-        known[cls] = self
-        self.cls = cls
-        hints = {name: resolve_member(cls, name) for base in reversed(cls.__mro__) for name in getattr(base, "__annotations__", {})}
+    def __init__(self, hint: Any, known: dict[Any, Shape]):
+        known[_key_of(hint)] = self
+        self._hint = hint
+        self.cls = cls = typing.get_origin(hint) or hint
+        hints = {name: _member_hint(hint, name) for base in reversed(cls.__mro__) for name in getattr(base, "__annotations__", {})}
         if is_dataclass(cls):
             import dataclasses
             fields = dataclasses.fields(cls)
@@ -290,7 +313,7 @@ class Record(Shape):
                               if field.init and field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING]
         else:
             # With postponed annotations, the class does not see Required and NotRequired.
-            marks = {name: getattr(typing.get_origin(hint), "_name", None) for name, hint in hints.items()}
+            marks = {name: getattr(typing.get_origin(member), "_name", None) for name, member in hints.items()}
             self._outputs = self._inputs = list(hints)
             self._required = self._always = [name for name, mark in marks.items() if mark == "Required"
                                              or (mark != "NotRequired" and name in getattr(cls, "__required_keys__", ()))]
@@ -313,7 +336,7 @@ class Record(Shape):
             members, required = (self._inputs, self._required) if is_input else (self._outputs, self._always)
             properties = {member: self._members[member].schema(named, is_input) for member in members}
             return {"type": "object", "properties": properties, **({"required": required} if required else {})}
-        return named.refer(self.cls, is_input, describe)
+        return named.refer(self._hint, is_input, describe)
 
     def parts(self) -> list[Shape]:
         return list(self._members.values())
@@ -364,9 +387,27 @@ def resolve(annotation: Any, namespace: dict[str, Any], local: dict[str, Any] | 
         return Unresolved
 
 
-def resolve_member(cls: type, name: str) -> Any:
+def _member_hint(hint: Any, name: str) -> Any:
+    """The type of a class's member, with the arguments of a generic class filled in."""
+    cls = typing.get_origin(hint) or hint
     owner = next(base for base in cls.__mro__ if name in getattr(base, "__annotations__", {}))
-    return resolve(owner.__annotations__[name], getattr(sys.modules.get(owner.__module__), "__dict__", {}), {owner.__name__: owner})
+    if owner is cls:
+        local = {one.__name__: one for one in (owner, *getattr(owner, "__type_params__", ()))}
+        member = resolve(owner.__annotations__[name], getattr(sys.modules.get(owner.__module__), "__dict__", {}), local)
+    else:
+        bases = (*vars(cls).get("__orig_bases__", ()), *cls.__bases__)
+        base = next(base for base in bases if owner in getattr(typing.get_origin(base) or base, "__mro__", ()))
+        member = _member_hint(base, name)
+        if not typing.get_args(base):
+            return member
+    given = dict(zip(getattr(cls, "__parameters__", ()), typing.get_args(hint)))
+    if isinstance(member, typing.TypeVar):
+        return given.get(member, member)
+    variables = getattr(member, "__parameters__", ()) if given and typing.get_origin(member) else ()
+    try:
+        return member[tuple(given.get(variable, variable) for variable in variables)] if variables else member
+    except TypeError:  # A variable can stand for several types.
+        return member
 
 
 class Unresolved:
@@ -398,10 +439,12 @@ def shape_of(hint: Any, known: dict[Any, Shape], aliases: tuple[Any, ...] = ()) 
         return Collection(list, shape_of(arguments[0] if arguments else Any, known, aliases))
     if origin in _MAPPINGS:
         is_text = not arguments or arguments[0] in (str, Any)
-        return Collection(dict, shape_of(arguments[1] if arguments else Any, known, aliases)) if is_text else Opaque(hint, "object")
+        return Collection(dict, shape_of(arguments[1] if arguments else Any, known, aliases)) if is_text else Opaque(hint, aliases)
     if origin is typing.Literal:
         return _choice(hint, arguments)
-    return Shape() if hint in (Any, object) else _class_shape(hint, known) if isinstance(origin, type) and origin is hint else Opaque(hint)
+    if hint in (Any, object):
+        return Shape()
+    return _class_shape(hint, known) if isinstance(origin, type) and origin is hint else Opaque(hint, aliases)
 
 
 def _choice(hint: Any, values: abc.Iterable[Any]) -> Shape:
@@ -414,15 +457,26 @@ def _class_shape(cls: type, known: dict[Any, Shape]) -> Shape:
         return Scalar(cls)
     if issubclass(cls, enum.Enum) and not issubclass(cls, enum.Flag):
         return _choice(cls, cls)
-    if issubclass(cls, (Table, Tables, Findings)):
-        return Opaque(cls, ["array", "object"] if issubclass(cls, Table) else "object")  # A table with a total is an object.
-    if is_dataclass(cls) or (issubclass(cls, dict) and hasattr(cls, "__required_keys__")):
-        try:
-            return known.get(cls) or Record(cls, known)
-        except NameError:  # From Python 3.14, reading the annotations evaluates them.
-            known[cls] = Opaque(Unresolved)
-            return known[cls]
-    return Opaque(cls)
+    return _record_shape(cls, known) if _is_record(cls) else Opaque(cls)
+
+
+def _is_record(cls: type) -> bool:
+    is_typed_dict = issubclass(cls, dict) and hasattr(cls, "__required_keys__")
+    return (is_typed_dict or is_dataclass(cls)) and not issubclass(cls, (Table, Tables, Findings, enum.Enum))
+
+
+def _key_of(hint: Any) -> Any:
+    """The arguments of a generic class may not be hashable."""
+    return (typing.get_origin(hint), repr(hint)) if typing.get_origin(hint) else hint
+
+
+def _record_shape(hint: Any, known: dict[Any, Shape]) -> Shape:
+    key = _key_of(hint)
+    try:
+        return known.get(key) or Record(hint, known)
+    except NameError:  # From Python 3.14, reading the annotations evaluates them.
+        known[key] = Opaque(Unresolved)
+        return known[key]
 
 
 def find(shape: Shape, matches: Callable[[Shape], bool]) -> Shape | None:
