@@ -76,8 +76,9 @@ public sealed class RouteDescriptionTests
               "tier": {"type": "string", "enum": ["hot", "very_cold"]},
               "tags": {"type": "array", "items": {"type": ["string", "null"]}},
               "parent": {"anyOf": [{"$ref": "#/components/schemas/Share"}, {"type": "null"}]},
-              "fill_ratio": {"anyOf": [{"type": "number"}, {"enum": ["NaN", "Infinity", "-Infinity"]}]},
-              "owners": {"type": "object", "additionalProperties": {"$ref": "#/components/schemas/Owner"}},
+              "fill_ratio": {"type": ["number", "string"], "format": "double", "pattern": "^(?:NaN|-?Infinity)$"},
+              "owners": {"type": "object", "additionalProperties":
+                {"anyOf": [{"$ref": "#/components/schemas/OwnerTeam"}, {"$ref": "#/components/schemas/OwnerPerson"}]}},
               "age": {"type": "number"},
               "named": {"enum": ["Hot", "VeryCold"]},
               "size": {"type": "string"},
@@ -85,6 +86,24 @@ public sealed class RouteDescriptionTests
              "required": ["name", "tier", "tags", "parent", "fill_ratio", "owners", "age", "named", "size"]}
             """,
             schemas["Share"]);
+    }
+
+    [Fact]
+    public async Task A_number_has_a_form_that_holds_its_values_and_a_required_one_is_listed()
+    {
+        await using var host = await FakeModuleHost.StartAsync<Described>();
+
+        var schemas = (await DescribeAsync(host))["schemas"]!;
+
+        AssertJson(
+            """
+            {"bytes": {"type": ["number", "null"], "format": "decimal", "multipleOf": 1},
+             "load": {"type": ["number", "string", "null"], "format": "double", "pattern": "^(?:NaN|-?Infinity)$"},
+             "price": {"type": "number", "format": "decimal"}}
+            """,
+            schemas["Numbers"]!["properties"]);
+        AssertJson("""{"type": "integer", "minimum": 0}""", schemas["NumbersInput"]!["properties"]!["bytes"]);
+        AssertJson("""["bytes", "price"]""", schemas["NumbersInput"]!["required"]);
     }
 
     [Fact]
@@ -178,6 +197,8 @@ public sealed class RouteDescriptionTests
         [property: JsonNumberHandling(JsonNumberHandling.WriteAsString)] long Size,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Note = null);
 
+    public sealed record Numbers([Required] ulong? Bytes, float? Load, decimal Price);
+
     public sealed record Growing<T>(Growing<List<T>>? Next);
 
     [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
@@ -230,6 +251,9 @@ public sealed class RouteDescriptionTests
 
         [ModuleRoute("GET", "/growing")]
         public static Growing<int>[] Grow() => [];
+
+        [ModuleRoute("POST", "/numbers")]
+        public static Numbers Echo(Numbers numbers) => numbers;
 
         [ModuleRoute("PUT", "/shares/{id}")]
         public static void Put(

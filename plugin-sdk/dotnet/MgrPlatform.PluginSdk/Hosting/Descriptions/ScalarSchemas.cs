@@ -32,7 +32,7 @@ internal sealed class ScalarSchemas(JsonSerializerOptions options, bool isInput)
             schema["format"] = format;
         }
 
-        return schema;
+        return WithLowestValue(schema, type);
     }
 
     /// <param name="type">The type. It can be Nullable only if there is a converter.</param>
@@ -44,14 +44,14 @@ internal sealed class ScalarSchemas(JsonSerializerOptions options, bool isInput)
             && options.GetConverter(type).GetType().Assembly == typeof(ScalarSchemas).Assembly;
         var schema = hasOwnForm ? InOwnForm(type) : Export(type, converter);
         var kind = $"{schema["type"]}";
-        if (kind == "integer" && FormatOf(type) is { } format)
+        if (kind is "integer" or "number" && FormatOf(type) is { } format)
         {
             schema["format"] = format;
         }
 
         if (isInput)
         {
-            return schema;
+            return WithLowestValue(schema, type);
         }
 
         if (type == typeof(DateTime))
@@ -64,16 +64,34 @@ internal sealed class ScalarSchemas(JsonSerializerOptions options, bool isInput)
             return new JsonObject { ["type"] = "string" };
         }
 
+        if (type == typeof(ulong))
+        {
+            // Kiota reads "uint64" as 32 bits, and "int64" has only half of the range.
+            return new JsonObject { ["type"] = "number", ["format"] = "decimal", ["multipleOf"] = 1 };
+        }
+
+        // Generators make a double of this form. Of an "anyOf", they make a class that cannot read a number.
         var canBeInfinite = kind == "number" && (type == typeof(double) || type == typeof(float) || type == typeof(Half));
         return canBeInfinite && numbers.HasFlag(JsonNumberHandling.AllowNamedFloatingPointLiterals)
-            ? new() { ["anyOf"] = new JsonArray(schema, new JsonObject { ["enum"] = new JsonArray("NaN", "Infinity", "-Infinity") }) }
+            ? new() { ["type"] = new JsonArray("number", "string"), ["format"] = "double", ["pattern"] = "^(?:NaN|-?Infinity)$" }
             : schema;
+    }
+
+    /// <summary>In a request, a ulong is an integer and not a decimal, which a client may write as 5.0.</summary>
+    private static JsonObject WithLowestValue(JsonObject schema, Type type)
+    {
+        if (type == typeof(ulong) || type == typeof(uint))
+        {
+            schema["minimum"] = 0;
+        }
+
+        return schema;
     }
 
     private static string? FormatOf(Type type) => type.FullName switch
     {
         "System.Int32" => "int32",
-        "System.UInt64" => "uint64",
+        "System.Decimal" => "decimal",
         "System.Guid" => "uuid",
         "System.DateOnly" => "date",
         "System.DateTime" or "System.DateTimeOffset" => "date-time",

@@ -36,6 +36,10 @@ internal sealed class TypeSchemas(JsonSerializerOptions options, bool isInput, J
         {
             schema["type"] = new JsonArray(kind.DeepClone(), "null");
         }
+        else if (schema["type"] is JsonArray kinds && !kinds.Any(static one => $"{one}" == "null"))
+        {
+            kinds.Add((JsonNode)"null");
+        }
 
         (schema["enum"] as JsonArray)?.Add((JsonNode?)null);
         return schema.ContainsKey("$ref") || schema.ContainsKey("anyOf")
@@ -62,6 +66,7 @@ internal sealed class TypeSchemas(JsonSerializerOptions options, bool isInput, J
         return contract?.Kind switch
         {
             null => [],
+            JsonTypeInfoKind.Object when contract.PolymorphismOptions is not null => OfFamily(contract),
             JsonTypeInfoKind.Object => Reference(contract, family: null),
             JsonTypeInfoKind.Enumerable => new() { ["type"] = "array", ["items"] = OfItem(contract.ElementType!) },
             JsonTypeInfoKind.Dictionary => new() { ["type"] = "object", ["additionalProperties"] = OfItem(contract.ElementType!) },
@@ -127,12 +132,13 @@ internal sealed class TypeSchemas(JsonSerializerOptions options, bool isInput, J
 
             _names[(contract.Type, family?.Type)] = name;
             named[name] = null; // Reserves the name while the members are described.
-            named[name] = family is null && contract.PolymorphismOptions is not null ? OfFamily(contract) : OfObject(contract, family);
+            named[name] = OfObject(contract, family);
         }
 
         return new JsonObject { ["$ref"] = $"#/components/schemas/{name}" };
     }
 
+    /// <summary>It gets no name, because Kiota would mix the members of all alternatives into a named union.</summary>
     private JsonObject OfFamily(JsonTypeInfo family)
     {
         var types = family.PolymorphismOptions!.DerivedTypes.Select(static derived => derived.DerivedType);
@@ -158,7 +164,8 @@ internal sealed class TypeSchemas(JsonSerializerOptions options, bool isInput, J
             var schema = Constraints.Apply(OfMember(member, contract), attributes);
             var isNullable = !isDemanded && (isInput ? member.IsSetNullable : member.IsGetNullable);
             properties[member.Name] = isNullable ? OrNull(schema) : schema;
-            if (isInput ? member.IsRequired || (isDemanded && !member.PropertyType.IsValueType) : IsAlwaysWritten(member))
+            var canBeNull = !member.PropertyType.IsValueType || Nullable.GetUnderlyingType(member.PropertyType) is not null;
+            if (isInput ? member.IsRequired || (isDemanded && canBeNull) : IsAlwaysWritten(member))
             {
                 required.Add((JsonNode)member.Name);
             }
