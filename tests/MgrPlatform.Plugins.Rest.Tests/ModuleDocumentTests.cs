@@ -63,6 +63,78 @@ public sealed class ModuleDocumentTests
         AssertJson(
             $$"""{"application/problem+json": {"schema": {"anyOf": [{{Problem}}, {}]} }, "*/*": {"schema": {} } }""",
             responses["default"]!["content"]);
+        Assert.Equal(["200", "default"], responses.AsObject().Select(static response => response.Key));
+    }
+
+    [Theory]
+    [InlineData("{'anyOf':[{'type':'string','maxLength':4},{'type':'null'}],'title':'a'}",
+        "{'type':['string','null'],'maxLength':4,'title':'a'}")]
+    [InlineData("{'anyOf':[{'anyOf':[{'const':'a'},{'enum':['b']}]},{'type':'null'}]}", "{'type':['string','null'],'enum':['a','b',null]}")]
+    [InlineData("{'items':{'anyOf':[{'type':'integer'},{'type':'number'}]}}", "{'items':{'type':'number'}}")]
+    [InlineData("{'anyOf':[{'$ref':'@A'},{'type':'null'}]}", "{'oneOf':[{'$ref':'@A'},{'type':'null'}]}")]
+    [InlineData("{'anyOf':[{'$ref':'@A'},{'$ref':'@B'},{'type':'null'}]}",
+        "{'anyOf':[{'$ref':'@A'},{'$ref':'@B'},{'type':'null'}],'type':['object','null']}")]
+    [InlineData("{'properties':{'enum':{'enum':[2,3]}}}", "{'properties':{'enum':{'enum':[2,3],'type':'integer','format':'int64'}}}")]
+    [InlineData("{'type':['array','object']}", "{}")]
+    [InlineData("{'anyOf':[{'$ref':'@Any'},{'type':'null'}]}", null)]
+    [InlineData("{'anyOf':[{'type':'boolean'},{'type':'string'}]}", null)]
+    [InlineData("{'anyOf':[{'type':'null'}]}", null)]
+    [InlineData("{'anyOf':[{'type':'string'},{'type':'null'}],'not':{}}", null)]
+    [InlineData("{'default':{'const':1},'anyOf':[true,3],'enum':4,'items':[],'properties':5,'type':{}}", null)]
+    public async Task A_schema_gets_a_form_for_generators_if_that_allows_the_same_values(string declared, string? expected)
+    {
+        var document = await DocumentOfAsync($"{{'method':'GET','path':'/a','responses':{{'200':{{'application/json':{declared} }} }} }}");
+
+        var schema = document["paths"]![Root + "/a"]!["get"]!["responses"]!["200"]!["content"]![0]!["schema"]!;
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(Expand(expected ?? declared)), schema), schema.ToJsonString());
+    }
+
+    [Fact]
+    public async Task Definitions_become_components_that_routes_share_and_every_reference_has_a_target()
+    {
+        const string Node = "'$defs':{'Node':{'properties':{'next':{'$ref':'#/$defs/Node'}}}}";
+        var document = await DocumentOfAsync($$"""
+            {'method':'GET','path':'/a','responses':{
+              '200':{'application/json':{'$ref':'#/$defs/Node',{{Node}} } },
+              '201':{'application/json':{'items':{'$ref':'#/$defs/Node'},{{Node}} } },
+              '202':{'application/json':{'items':{'$ref':'#/$defs/Up'},'$defs':{'Up':{'items':{'$ref':'#'} } } } },
+              '203':{'application/json':{'items':{'$ref':'#/$defs/In/not'},'$defs':{'In':{'not':{} } } } } } }
+            """);
+
+        var schemas = document["components"]!["schemas"]!.AsObject();
+        schemas.Remove("Problem");
+        AssertJson(
+            Expand("""
+            {'Node':{'properties':{'next':{'$ref':'@Node'}}},
+             'get_a_202':{'items':{'$ref':'@Up'}}, 'Up':{'items':{'$ref':'@get_a_202'}},
+             'get_a_203':{'items':{'$ref':'@get_a_203/$defs/In/not'},'$defs':{'In':{'not':{}}}}}
+            """),
+            schemas);
+        AssertJson(Expand("{'$ref':'@Node'}"), document["paths"]![0]!["get"]!["responses"]!["200"]!["content"]![0]!["schema"]);
+    }
+
+    [Fact]
+    public async Task Routes_whose_placeholders_have_different_names_share_a_path()
+    {
+        var document = await DocumentOfAsync("""
+            {'method':'GET','path':'/osd/{id}'},
+            {'method':'DELETE','path':'/osd/{name}','parameters':[{'name':'name','in':'path','schema':{'type':'boolean'}}]}
+            """);
+
+        var (path, operations) = Assert.Single(document["paths"]!.AsObject());
+        Assert.Equal(Root + "/osd/{id}", path);
+        AssertJson(Expand("[{'name':'id','in':'path','required':true,'schema':{'type':'boolean'}}]"), operations!["delete"]!["parameters"]);
+    }
+
+    [Fact]
+    public async Task A_text_is_only_a_string_and_the_text_of_an_error_has_a_media_range()
+    {
+        var document = await DocumentOfAsync(
+            "{'method':'GET','path':'/a','responses':{'200':{'text/plain':{'enum':['ok']}},'404':{'text/plain':{'const':''}}}}");
+
+        var responses = document["paths"]![0]!["get"]!["responses"]!;
+        AssertJson(Expand("{'text/plain':{'schema':{'type':'string'}}}"), responses["200"]!["content"]);
+        Assert.Equal(["application/problem+json", "text/*"], responses["404"]!["content"]!.AsObject().Select(static media => media.Key));
     }
 
     [Fact]
@@ -91,6 +163,16 @@ public sealed class ModuleDocumentTests
         Assert.Equal(HttpStatusCode.ServiceUnavailable, status);
         Assert.Equal("module 'shares' is not running or is busy; retry later", $"{problem!["error"]}");
         Assert.NotNull((await rest.GetAsync("openapi.json"))["paths"]![Root + "/any"]);
+    }
+
+    /// <summary>Short JSON has single quotes, and <c>@</c> before the name of a component.</summary>
+    private static string Expand(string json) => json.Replace('\'', '"').Replace("@", "#/components/schemas/", StringComparison.Ordinal);
+
+    private static async Task<JsonNode> DocumentOfAsync(string routes)
+    {
+        var description = $"{{'routes':[{routes}],'schemas':{{'A':{{'type':'object'}},'B':{{'type':'object'}},'Any':{{}} }} }}";
+        await using var rest = await StartAsync(CommandReply.Success(Expand(description)));
+        return await rest.GetAsync(Document);
     }
 
     private static void AssertJson(string expected, JsonNode? actual) =>

@@ -8,10 +8,12 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace MgrPlatform.Plugins.Rest.OpenApi;
 
 /// <summary>Describes a module's route. A route that the module has not described allows any request body and any response.</summary>
-internal sealed partial class ModuleOperation(ModuleFeatures.Route route, ModuleSchemas schemas)
+/// <param name="path">The route's path in the document, whose placeholders can have the names of another route.</param>
+internal sealed partial class ModuleOperation(ModuleFeatures.Route route, string path, ModuleSchemas schemas)
 {
     private const string ProblemMedia = "application/problem+json";
     private const string AnyMedia = "*/*";
+    private const string AnySuccess = "2XX";
 
     private static readonly JsonElement AnyResponse = JsonElement.Parse("""{"2XX": {"*/*": {}}, "default": {"*/*": {}}}""");
 
@@ -38,7 +40,9 @@ internal sealed partial class ModuleOperation(ModuleFeatures.Route route, Module
             operation["requestBody"] = body;
         }
 
-        var statuses = Declared.Members().Select(static response => response.Name).Where(static status => Status().IsMatch(status));
+        // NSwag's client does not compile with a range. With 201, 202 or 204 in its place, Kiota's client would discard the body.
+        var statuses = Declared.Members().Select(static response => response.Name == AnySuccess ? "200" : response.Name)
+            .Where(static status => Status().IsMatch(status));
         operation["responses"] = new JsonObject(statuses.Append("default").Distinct().Order(StringComparer.Ordinal)
             .Select(status => KeyValuePair.Create(status, (JsonNode?)Response(status))));
         return operation;
@@ -48,15 +52,18 @@ internal sealed partial class ModuleOperation(ModuleFeatures.Route route, Module
 
     private static bool IsRequired(JsonElement declared) => declared.At("required").ValueKind == JsonValueKind.True;
 
+    private static IEnumerable<string> PlaceholdersOf(string path) =>
+        path.Split('/').Where(static segment => segment.StartsWith('{')).Select(static segment => segment[1..^1]);
+
     private JsonObject Copy(JsonElement schema, string part) =>
         schemas.Copy(schema, $"{route.Method.ToLowerInvariant()} {route.Path} {part}");
 
     private IEnumerable<JsonNode> Parameters()
     {
         var declared = route.Json.Items("parameters").DistinctBy(static one => (one.Text("in"), one.Text("name"))).ToList();
-        foreach (var name in route.Path.Split('/').Where(static segment => segment.StartsWith('{')).Select(static one => one[1..^1]))
+        foreach (var (name, own) in PlaceholdersOf(path).Zip(PlaceholdersOf(route.Path)))
         {
-            yield return Parameter(name, "path", declared.Find(one => one.Text("in") == "path" && one.Text("name") == name));
+            yield return Parameter(name, "path", declared.Find(one => one.Text("in") == "path" && one.Text("name") == own));
         }
 
         foreach (var parameter in declared.Where(static one => one.Text("in") is "query" or "header" && one.Text("name").Length > 0))
@@ -95,9 +102,18 @@ internal sealed partial class ModuleOperation(ModuleFeatures.Route route, Module
     {
         JsonObject content = [];
         var isError = status[0] is not ('2' or '3');
-        foreach (var media in Declared.At(status).Members().Where(media => !isError || media.Name != ProblemMedia))
+        var range = status is "200" or "default" ? Declared.At(AnySuccess).Members() : [];
+        foreach (var media in Declared.At(status).Members().Concat(range).Where(media => !isError || media.Name != ProblemMedia))
         {
-            content[media.Name] = Media(Copy(media.Value, status));
+            if (media.Name == "text/plain")
+            {
+                // NSwag's client casts such a body to the response's first type, which fails for an enum and for a Problem.
+                content[isError ? "text/*" : media.Name] ??= Media(new JsonObject { ["type"] = "string" });
+            }
+            else
+            {
+                content[media.Name] ??= Media(Copy(media.Value, status));
+            }
         }
 
         if (isError)
@@ -106,7 +122,8 @@ internal sealed partial class ModuleOperation(ModuleFeatures.Route route, Module
         }
 
         var phrase = int.TryParse(status, CultureInfo.InvariantCulture, out var number) ? ReasonPhrases.GetReasonPhrase(number) : "";
-        var response = new JsonObject { ["description"] = phrase.Length > 0 ? phrase : isError ? "Error" : "The module's response" };
+        var other = isError && !range.Any() ? "Error" : "Any other response";
+        var response = new JsonObject { ["description"] = phrase.Length > 0 ? phrase : other };
         if (content.Count > 0)
         {
             response["content"] = content;

@@ -63,9 +63,15 @@ internal static partial class OpenApiDocument
 
     private static void AddModule(JsonObject paths, ModuleApi module, ModuleSchemas schemas)
     {
-        foreach (var route in module.Routes.Where(static route => route.Mount is null))
+        // OpenAPI forbids paths that differ only in the names of their placeholders.
+        var described = module.Routes.Where(static route => route.Mount is null);
+        foreach (var routes in described.GroupBy(static route => Parameter().Replace(route.Path, "{}")))
         {
-            Add(paths, RouteProxy.RootOf(module.Name) + route.Path, route.Method, new ModuleOperation(route, schemas).Describe());
+            var path = routes.First().Path;
+            foreach (var route in routes)
+            {
+                Add(paths, RouteProxy.RootOf(module.Name) + path, route.Method, new ModuleOperation(route, path, schemas).Describe());
+            }
         }
     }
 
