@@ -31,6 +31,8 @@ def rows(context: Context) -> list[Row]:
         *(gate_tier(context, project, unpack) for project in GATE_TIER),
         native_stress(context, unpack),
         stored_data(unpack),
+        Step('generated-clients', ['tests/assets/openapi/types.sh', context.mgrp], 20, ['dotnet', 'node', 'curl'], [unpack],
+             uses=Uses.NETWORK),
         *(classes(context, project, unpack) for project in CLASSES),
         *matrix_steps.rows(context, unpack),
         *upgrades(context, unpack),

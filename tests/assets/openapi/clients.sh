@@ -9,19 +9,15 @@ cluster=
 stop() { [ -z "$cluster" ] || { kill "$cluster"; wait "$cluster" || true; cluster=; }; }
 trap 'stop; rm -rf "$work"' EXIT
 cd "$work"
-export MSBUILDDISABLENODEREUSE=1 UseSharedCompilation=false
-
-# openapi-typescript accepts only TypeScript 5, so the latest compiler is installed under another name.
-npm install --prefix . --ignore-scripts --no-audit --no-fund --silent \
-  openapi-typescript@7 openapi-fetch@0.17 typescript@5 typescript-latest@npm:typescript@7 ajv@8 @types/node@26
-cp "$assets/client.mts" .
+# shellcheck source=generators.sh
+. "$assets/generators.sh"
+install_typescript_generator
 
 # The tutorial's first code block in a language.
 block() { awk -v fence="\`\`\`$1" 'inside && /^```/ { exit } inside { print } $0 == fence { inside = 1 }' "$tutorial"; }
 ceph() { "$mgrp" ceph --dir "$language/cluster" "$@"; }
-fetch_document() {
-  url=$(ceph mgr services | grep -m 1 -oE 'https://127[0-9.:]+') &&
-    curl --noproxy '*' -skf -u "$admin" -o openapi.json "$url/api/v2/module/quotas/openapi.json"
+find_document() {
+  url=$(ceph mgr services | grep -m 1 -oE 'https://127[0-9.:]+') && fetch_document "$url/api/v2/module/quotas/openapi.json" "$admin"
 }
 
 for language in dotnet python javascript; do
@@ -44,13 +40,11 @@ for language in dotnet python javascript; do
   ceph mgr module enable quotas
   ceph osd pool create red 1
   admin=ada:$(ceph auth_key_create ada)
-  for _ in $(seq 120); do fetch_document && break; sleep 1; done
-  fetch_document
+  for _ in $(seq 120); do find_document && break; sleep 1; done
+  find_document
   team=red:$(ceph auth_key_create red --module quotas)
 
-  node_modules/.bin/openapi-typescript openapi.json --output api.d.ts
-  node_modules/typescript-latest/bin/tsc --strict --module nodenext --target es2025 --types node --skipLibCheck client.mts
-  echo "$language: $(NODE_TLS_REJECT_UNAUTHORIZED=0 node --no-warnings client.mjs "$url" "$team" "$admin" || echo failed)" | tee result
-  grep -q 'match the document$' result
+  echo "$language:"
+  call_with_typescript "$assets/tutorial.mts" "$team"
   stop
 done
