@@ -85,6 +85,13 @@ internal sealed class Movement
                 BytesIfHeld += (FindTargets(copies, peering, held, except: oldPgs.Upmapped).Count + refilled.Length) * sizes[part];
             }
         }
+
+        foreach (var deleted in usage.Map.Client.Pools.Keys.Except(after.OsdMap.Client.Pools.Keys))
+        {
+            var (shards, bytes) = CountPending(usage, deleted);
+            CancelledShards += shards;
+            CancelledBytes += bytes;
+        }
     }
 
     public int ShardCount { get; }
@@ -111,6 +118,26 @@ internal sealed class Movement
 
     /// <summary>Whether the OSD belongs to a PG that moves by recovery from its log, and not by backfill.</summary>
     public bool TakesPartInRecovery(int osd) => _recoveryPeers.Contains(osd);
+
+    /// <summary>What Ceph still has to copy in a pool.</summary>
+    private static (int Shards, long? Bytes) CountPending(ClusterUsage usage, long pool)
+    {
+        var pgs = usage.Mapper.OpenPool(pool);
+        var sizes = usage.ShardSizes(pool, pgs.Count);
+        var peering = new PeeringRule(usage.Map, usage.Map.Client.Pools[pool]);
+        (int Shards, long? Bytes) total = (0, 0);
+        for (var seed = 0u; seed < pgs.Count; seed++)
+        {
+            pgs.MoveTo(seed);
+            if (usage.CopiesOf(pool, seed) is { IsClean: false } copies
+                && FindTargets(copies, peering, pgs.Up, except: []).Count is > 0 and var shards)
+            {
+                total = (total.Shards + shards, total.Bytes + (shards * sizes[seed]));
+            }
+        }
+
+        return total;
+    }
 
     /// <summary>A full OSD that joins a PG stops its pending recovery, even if that OSD needs no data.</summary>
     private static IEnumerable<int> FindOsdsThatJoinRecovery(PgCopies copies, PeeringRule rule, ReadOnlySpan<int> old, ReadOnlySpan<int> up)

@@ -267,6 +267,11 @@ internal sealed class OperationSimulator
             }
         }
 
+        if (words is ["fs", "rm" or "rm_data_pool", ..] or ["fs", "volume", "rm", ..])
+        {
+            _simulator.ReleaseFilesystemPools();
+        }
+
         return Services.Run(words) ?? _simulator.Run(words, command);
     }
 

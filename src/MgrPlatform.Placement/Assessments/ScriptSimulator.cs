@@ -16,7 +16,10 @@ internal sealed class ScriptSimulator(Timeline timeline, ReadOnlyMemory<byte> in
 {
     public const string ForceHint = ", so the command needs --force";
 
-    private readonly ScratchMonitor _monitor = new(timeline.Now.States.Map, timeline.Current.Settings.OfMonitors(timeline.Now.Map));
+    private readonly ScratchMonitor _monitor = new(timeline.Now.States.Map, timeline.Current.Settings.OfMonitors(timeline.Now.Map))
+    {
+        FsMap = timeline.First.Daemons.FsMap,
+    };
 
     public OsdMap Map => _monitor.Map;
 
@@ -68,6 +71,9 @@ internal sealed class ScriptSimulator(Timeline timeline, ReadOnlyMemory<byte> in
 
         return isNew;
     }
+
+    /// <summary>The simulation cannot change the file system map, so afterwards no pool counts as in use by CephFS.</summary>
+    public void ReleaseFilesystemPools() => _monitor.FsMap = null;
 
     public void BootOsds(IEnumerable<int> osds) => _monitor.BootOsds(osds);
 

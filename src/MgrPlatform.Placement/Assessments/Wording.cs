@@ -16,12 +16,12 @@ internal static class Wording
 
     public static string AndMore(int count, string noun) => count > 1 ? $" (and {Count(count - 1, $"other {noun}")})" : "";
 
-    /// <summary>Such as "12 PGs of pool 'rbd' (and 2 other pools)", with the pool that has most of them.</summary>
+    /// <summary>Such as "12 PGs of pool 'rbd'" or "12 PGs in 3 pools (such as 'rbd')", with the pool that has most of them.</summary>
     public static string NamePgs(IReadOnlyCollection<PgId> pgs, Outlook outlook)
     {
         var pools = pgs.CountBy(static pg => pg.Pool).ToList();
         var name = outlook.NameOf(pools.MaxBy(static pool => pool.Value).Key);
-        return $"{Count(pgs.Count, "PG")} of pool '{name}'{AndMore(pools.Count, "pool")}";
+        return $"{Count(pgs.Count, "PG")} {(pools.Count > 1 ? $"in {pools.Count} pools (such as '{name}')" : $"of pool '{name}'")}";
     }
 
     /// <summary>Such as "host node-1 and osd.7". A bucket stands for its OSDs if all of them are included.</summary>

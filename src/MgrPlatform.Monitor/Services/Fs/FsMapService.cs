@@ -62,8 +62,7 @@ public sealed class FsMapService(MonitorContext monitor) : PaxosService(monitor,
         _healthMetrics ??= FsHealth.RestoreMetrics(Map, HealthChecks);
 
     /// <summary>Whether any file system of <see cref="PendingOrMap"/> uses the pool for data or metadata.</summary>
-    internal bool Uses(long pool) => PendingOrMap.Filesystems.Any(
-        filesystem => filesystem.MdsMap.MetadataPool == pool || filesystem.MdsMap.DataPools.Contains(pool));
+    internal bool Uses(long pool) => PendingOrMap.UsesPool(pool);
 
     /// <summary>Returns the metadata that an MDS reported when it started.</summary>
     internal IReadOnlyDictionary<string, string>? FindMetadata(ulong gid) => _metadata.GetValueOrDefault(gid);

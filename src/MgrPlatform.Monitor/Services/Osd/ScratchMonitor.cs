@@ -7,6 +7,7 @@ using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -47,6 +48,7 @@ public sealed class ScratchMonitor : IDisposable
         _config = MonitorSettings.Unset.With(ConfigLevel.Monitor, options);
         context.Configure(_config);
         _service = new OsdMapService(context) { AcceptsInvalidUpmaps = true, AssumesEmptyPools = true };
+        _service.FilesystemUses = pool => FsMap?.UsesPool(pool) == true;
         context.Services = [_service];
         _commands = _service.Commands.Where(static command => command.WriteHandler is not null).ToDictionary(static one => one.Prefix);
         _store.Apply(_service.Seed(map.Epoch, WireWriter.Encode(map, OsdReleases.Encoding(map.Daemons.RequireOsdRelease))));
@@ -55,6 +57,9 @@ public sealed class ScratchMonitor : IDisposable
     }
 
     public OsdMap Map => _service.Map;
+
+    /// <summary>The monitors refuse some changes to the pools of these file systems. Null if they are unknown.</summary>
+    public FsMap? FsMap { get; set; }
 
     public bool Handles(string prefix) => _commands.ContainsKey(prefix);
 

@@ -62,6 +62,9 @@ public sealed record FsMap : IWireType<FsMap>
         return map;
     }
 
+    public bool UsesPool(long pool) =>
+        Filesystems.Any(filesystem => filesystem.MdsMap.MetadataPool == pool || filesystem.MdsMap.DataPools.Contains(pool));
+
     public void Encode(WireWriter writer)
     {
         var scope = writer.BeginStruct(StructVersion, OldestReader);
