@@ -231,6 +231,7 @@ public static class HostServices
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<EarlyInspection>()))
         .AddFeature(static s => new StoredSettings(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<EarlyInspection>()))
+        .AddFeature(static s => new OptionReview(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
         .AddFeature(static s => new ModulePurge(
             s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleRegistry>(), s.Get<ActionLog>(), s.Get<PackageLocks>(),
             s.Get<ChangePlanner>(), s.Get<PendingChanges>(), s.Get<PurgedFolders>()))

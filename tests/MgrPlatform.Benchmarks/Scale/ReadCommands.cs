@@ -59,7 +59,7 @@ internal static class ReadCommands
         (Recipient.Manager, CommandCatalog.ModuleHost, [
             "module actions balancer", "module info balancer", "module job show balancer 1", "module logs balancer",
             "module explain balancer", "module export balancer", "module options balancer", "module wait balancer",
-            "module routes balancer",
+            "module routes balancer", "module check-option mgr/balancer/mode",
         ]),
         (Recipient.Manager, CommandCatalog.Manager, [
             "config show mgr.x", "config show-with-defaults mgr.x",

@@ -272,6 +272,7 @@ public sealed class JobHostTests
         Assert.Contains(Job, await host.AskAsync("module upgrade hello --dry-run", withoutJob), StringComparison.Ordinal);
         await host.RefusesAsync("module upgrade hello", withoutJob, $"hello 3.0.0 has no code for {Job}, so nothing was changed");
         await host.RefusesAsync("module rollback hello --from 2.0.0", null, $"hello 1.0.0 has no code for {Job}, so nothing was changed");
+        await host.RefusesAsync("module rollback hello --from 2.0.0 --dry-run", null, $"hello 1.0.0 has no code for {Job}");
         Assert.Contains(Job, await host.AskAsync("module remove hello"), StringComparison.Ordinal);
         Assert.Contains($"but it has no code for {Job}", await host.AskAsync("module install", withoutJob), StringComparison.Ordinal);
         await host.UntilHealthAsync("MGR_MODULE_JOB", "no longer declares the job 'work'");

@@ -137,6 +137,20 @@ public sealed class ReviewTests
     }
 
     [Fact]
+    public async Task The_dry_run_of_a_rollback_changes_nothing()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0", fields: Narrow));
+        await host.AskAsync("module upgrade hello", host.Package("2.0.0", fields: Narrow));
+
+        var output = await host.AskAsync("module rollback hello --from 2.0.0 --dry-run");
+
+        Assert.Equal("Dry run: hello would be rolled back from 2.0.0 to 1.0.0", output);
+        await host.RefusesAsync("module rollback hello --from 3.0.0 --dry-run", null, "now has version 2.0.0");
+        Assert.StartsWith("hello was rolled back from 2.0.0", await host.AskAsync("module rollback hello --from 2.0.0"));
+    }
+
+    [Fact]
     public async Task Module_info_reports_that_a_rollback_needs_grant_once_the_sandbox_is_no_longer_off()
     {
         await using var host = await PackageHost.StartAsync();

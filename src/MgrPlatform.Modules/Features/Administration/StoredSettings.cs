@@ -61,6 +61,8 @@ internal sealed class StoredSettings(HostEnvironment env, ModuleDirectory module
         json["is_set"] = IsSet(agent, option);
         json["needs_reload"] = NeedsReload(agent, option)
             || (option.Name == OperatorLimits.Memory && agent.FindOutdatedHeapLimit() is not null);
+        json["sensitive"] = IsSecret(agent, option) || OptionReview.IsSensitive(option);
+        json["problem"] = OptionReview.FindProblem(agent, option.Name, env.Backend.Options.GetValueOrDefault(KeyOf(agent, option)));
         return json;
     }
 

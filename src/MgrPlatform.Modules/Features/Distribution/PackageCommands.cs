@@ -77,6 +77,7 @@ internal sealed class PackageCommands(
                 "module search" => await SearchAsync(request, client.Token),
                 "module trust ls" => ListTrust(request, await store.ReadAsync(client.Token)),
                 "module export" => await ExportAsync(request, client.Token),
+                "module rollback" when Flag(request, "dry_run") => await PreviewRollbackAsync(request, client.Token),
                 _ when Flag(request, "dry_run") => await PreviewAsync(request, client.Token),
                 _ => await ChangeAndAuditAsync(request, client, limit.Token),
             };
@@ -195,6 +196,14 @@ internal sealed class PackageCommands(
         return CommandOutput.WantsJson(request)
             ? CommandOutput.Json(json => json.WriteValue(preview.ToData()), request.Format)
             : CommandResult.Success(preview.ToText(install.Grants));
+    }
+
+    private async Task<CommandResult> PreviewRollbackAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        using var held = mirror.Hold();
+        var outcome = await rollback.PreviewAsync(
+            Text(request, "module")!, Text(request, "from"), AdminFlag(request, "grant"), ReadDataPolicy(request), cancellationToken);
+        return CommandResult.Success(outcome.ToText(), outcome.Note);
     }
 
     private async Task<string> SetIndexAsync(Uri place, ClientWatch client, CancellationToken cancellationToken)

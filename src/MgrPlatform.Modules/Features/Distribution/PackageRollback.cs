@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Basics;
+using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Runs.Packages;
 using MgrPlatform.Modules.Runs.Sandbox;
@@ -48,27 +49,7 @@ internal sealed class PackageRollback(
                 return await RepeatAsync(module, old, from, policy, cancellationToken);
             }
 
-            await cache.EnsureAsync(module, previous, store, client.Token);
-            try
-            {
-                trust.Admit(records, previous.Sha256); // Its key may have lost the cluster's trust.
-            }
-            catch (CommandException error) when (error.Errno == Errno.PermissionDenied && records.RequiresSignature)
-            {
-                // A signature that no trusted key verifies is refused even if signatures are not required.
-                var remedy = trust.IsSigned(previous.Sha256)
-                    ? ""
-                    : ", and install that file, because a rollback uses the stored one"
-                        + ". To allow unsigned packages, run 'ceph module trust require off'";
-                throw new CommandException(error.Errno, $"cannot roll back to {module} {previous.Version}: {error.Message}{remedy}");
-            }
-
-            var review = reviewer.Review(records, module, previous.Sha256, old.Current, isNewCode: false);
-            review.Enforce(isGranted);
-            var plugin = cache.PluginOf(module, previous.Sha256);
-            var options = await planner.ReadRollbackOptionsAsync(module, old, client.Token);
-            await trial.TestLoadAsync(plugin, policy, Allowed(options, isGranted), client.Token);
-            options = await planner.ReadRollbackOptionsAsync(module, old, client.Token); // That load can take long.
+            var (plugin, review, options) = await CheckAsync(records, module, old, isGranted, policy, client.Token);
             client.ThrowIfGone();
             var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true)
             {
@@ -76,20 +57,51 @@ internal sealed class PackageRollback(
                 Requests = records.RequestsAfter(module, request),
             };
             change = new PackageChange(plugin, wanted, policy, Allowed(options, isGranted));
-            var kept = old.PreviousOptions?.Keys.Except(options.Keys).ToList();
             var result = await committer.ChangeAsync(change, old, cancellationToken);
             replies.RequireInstalled(result);
             outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference)
             {
-                Note = PackageOutcome.Lines(
-                    result.Data.Describe(policy),
-                    Describe("these options have their previous values again", change.Options?.Keys),
-                    Describe("these options were changed after the upgrade, and keep their values", kept)),
+                Note = PackageOutcome.Lines(result.Data.Describe(policy), DescribeOptions(old, options, isGranted, "have")),
             };
         }
 
         return await replies.ConcludeAsync(outcome, change.Code, isEnabled: false, client, cancellationToken);
     }
+
+    /// <summary>The dry run. It fails if the rollback would be refused.</summary>
+    public async Task<PackageOutcome> PreviewAsync(
+        string module, string? from, bool isGranted, DataPolicy policy, CancellationToken cancellationToken)
+    {
+        using var locked = await locks.LockAsync(module, cancellationToken);
+        await planner.RequireWholeDataAsync(module, cancellationToken);
+        var records = await store.ReadAsync(cancellationToken);
+        var old = records.Find(module) ?? throw PackageInstaller.NotInstalled(module);
+        if (from is null)
+        {
+            throw RefuseWithoutVersion(module, old, isGranted, policy);
+        }
+
+        if (!PackageVersion.AreSame(from, old.Current.Version) || old.Previous is not { } previous)
+        {
+            // With --force, a repeated command would finish an interrupted change.
+            return await RepeatAsync(module, old, from, policy with { IsForced = false }, cancellationToken);
+        }
+
+        var (plugin, review, options) = await CheckAsync(records, module, old, isGranted, policy, cancellationToken);
+        var data = await planner.DecideAsync(plugin, policy, cancellationToken);
+        var summary = $"Dry run: {module} would be rolled back from {old.Current.Version} to {previous.Version}";
+        return new PackageOutcome(summary, review.Difference)
+        {
+            Note = PackageOutcome.Lines(data.Describe(policy), DescribeOptions(old, options, isGranted, "would have")),
+        };
+    }
+
+    private static string DescribeOptions(Installation old, Dictionary<string, string?> options, bool isGranted, string verb) =>
+        PackageOutcome.Lines(
+            Describe($"these options {verb} their previous values again", Allowed(options, isGranted).Keys),
+            Describe(
+                "these options were changed after the upgrade, and keep their values",
+                old.PreviousOptions?.Keys.Except(options.Keys).ToList()));
 
     private static string Describe(string what, IReadOnlyCollection<string>? options) =>
         options is { Count: > 0 } ? $"note: {what}: {string.Join(", ", options.Order(StringComparer.Ordinal))}" : "";
@@ -113,6 +125,35 @@ internal sealed class PackageRollback(
         return installed.Previous is null ? NoPreviousVersion(module, installed) : new CommandException(
             Errno.Invalid,
             $"nothing was changed, because a rollback needs --from with the version to undo; {HowToGoBack(module, installed, flags)}");
+    }
+
+    /// <summary>Makes all checks of a rollback, and returns the previous code with the options that it would get.</summary>
+    /// <exception cref="CommandException">The rollback is refused.</exception>
+    private async Task<(Plugin Code, PackageReview Review, Dictionary<string, string?> Options)> CheckAsync(
+        PackageRecords records, string module, Installation old, bool isGranted, DataPolicy policy, CancellationToken cancellationToken)
+    {
+        var previous = old.Previous!;
+        await cache.EnsureAsync(module, previous, store, cancellationToken);
+        try
+        {
+            trust.Admit(records, previous.Sha256); // Its key may have lost the cluster's trust.
+        }
+        catch (CommandException error) when (error.Errno == Errno.PermissionDenied && records.RequiresSignature)
+        {
+            // A signature that no trusted key verifies is refused even if signatures are not required.
+            var remedy = trust.IsSigned(previous.Sha256)
+                ? ""
+                : ", and install that file, because a rollback uses the stored one"
+                    + ". To allow unsigned packages, run 'ceph module trust require off'";
+            throw new CommandException(error.Errno, $"cannot roll back to {module} {previous.Version}: {error.Message}{remedy}");
+        }
+
+        var review = reviewer.Review(records, module, previous.Sha256, old.Current, isNewCode: false);
+        review.Enforce(isGranted);
+        var plugin = cache.PluginOf(module, previous.Sha256);
+        var options = await planner.ReadRollbackOptionsAsync(module, old, cancellationToken);
+        await trial.TestLoadAsync(plugin, policy, Allowed(options, isGranted), cancellationToken);
+        return (plugin, review, await planner.ReadRollbackOptionsAsync(module, old, cancellationToken)); // That load can take long.
     }
 
     /// <summary>Replies to a command that finds nothing to undo. It succeeds if that version was undone already.</summary>

@@ -98,10 +98,10 @@ internal sealed class SandboxWatch(HostEnvironment env, ModuleDirectory modules,
 
     private static void WarnIfIgnored(ModuleAgent agent, ModuleRun run, Watched watched, OperatorSandbox setting)
     {
-        if (setting.IsIgnored && setting.Text != watched.IgnoredText && run.Options.Find(OperatorSandbox.OptionName) is null)
+        var isDeclared = run.Options.Find(OperatorSandbox.OptionName) is not null;
+        if (setting.IsIgnored && setting.Text != watched.IgnoredText && setting.DescribeProblem(agent.Name, isDeclared) is { } problem)
         {
-            var key = OperatorSandbox.KeyOf(agent.Name);
-            agent.Log.Write(LogLevel.Warning, "host", $"the option {key} is ignored; its value must be 'on', 'off' or a JSON object");
+            agent.Log.Write(LogLevel.Warning, "host", problem);
         }
 
         watched.IgnoredText = setting.Text;

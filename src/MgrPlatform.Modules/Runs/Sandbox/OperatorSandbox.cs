@@ -74,6 +74,15 @@ public sealed record OperatorSandbox(string? Text)
             : setting with { Problem = ModuleText.OneLine(string.Join("; ", problems.Take(5))) };
     }
 
+    /// <summary>Why the value is invalid or ignored; null if it is neither.</summary>
+    /// <param name="isDeclared">Whether the module has an option of this name itself.</param>
+    public string? DescribeProblem(string module, bool isDeclared) => this switch
+    {
+        { Problem: { } problem } => $"the option {KeyOf(module)} is invalid: {problem}",
+        { IsIgnored: true } when !isDeclared => $"the option {KeyOf(module)} is ignored; its value must be 'on', 'off' or a JSON object",
+        _ => null,
+    };
+
     /// <summary>The sandbox that results for a manifest's; null means unconfined.</summary>
     public PluginSandbox? ApplyTo(PluginSandbox? declared)
     {

@@ -43,9 +43,9 @@ internal sealed record SandboxPolicy(OperatorSandbox Operator)
     {
         var key = OperatorSandbox.KeyOf(plugin.Name);
         var policy = new SandboxPolicy(OperatorSandbox.Of(plugin.Name, options));
-        if (policy.Operator.Problem is { } problem)
+        if (policy.Operator.Problem is not null)
         {
-            return policy with { Refusal = $"the option {key} is invalid: {problem}" };
+            return policy with { Refusal = policy.Operator.DescribeProblem(plugin.Name, isDeclared: false) };
         }
 
         if (policy.Operator.ApplyTo(plugin.Manifest?.Sandbox) is not { } sandbox)
