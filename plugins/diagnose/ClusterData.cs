@@ -58,6 +58,12 @@ internal sealed class ClusterData(ModuleHost host, CancellationToken cancellatio
     /// <summary>False for a snapshot or a report.</summary>
     public async Task<bool> IsLiveAsync() => (await GetAsync("data_source")).Text("kind") == "cluster";
 
+    /// <summary>Whether it is a dev cluster that was started from a file or generated. Its simulated OSDs report rates.</summary>
+    public async Task<bool> IsReplicaAsync() => (await GetAsync("data_source")).At("replica").ValueKind == JsonValueKind.True;
+
+    /// <summary>What to call a source that is not live.</summary>
+    public async Task<string> NameSourceAsync() => await IsReplicaAsync() ? "simulated cluster" : "file";
+
     /// <summary>For a file, the time at which it was saved.</summary>
     public Task<DateTimeOffset> GetNowAsync() => OnceAsync("time", async () =>
     {
@@ -128,7 +134,7 @@ internal sealed class ClusterData(ModuleHost host, CancellationToken cancellatio
         catch (ModuleCallException error)
         {
             var isAbsent = error.Errno == -ErrorCode.NotSupported && name != "data_source" && !await IsLiveAsync();
-            throw new MissingDataException(isAbsent ? $"the file has no {name}" : error.Message);
+            throw new MissingDataException(isAbsent ? $"the {await NameSourceAsync()} has no {name}" : error.Message);
         }
     }
 }

@@ -79,9 +79,14 @@ internal sealed class DownFindings
             return finding with { Affects = "No PG is affected." };
         }
 
+        if (finding.Harm != Harm.BlockedIo && _survey.HasStatistics)
+        {
+            finding = finding with { Affects = $"This blocks no I/O. {finding.Affects}" };
+        }
+
         if (IsRestart(group))
         {
-            var advice = "This may be a restart, and it blocks no I/O. "
+            var advice = "This may be a restart. "
                 + Wording.Wait(_survey.Grace, "the OSDs are not up", "start them and run diagnose again");
             return finding with { Id = "OSD_RECENTLY_DOWN", Harm = Harm.None, HasTemporaryHarm = true, Advice = advice };
         }

@@ -15,7 +15,8 @@ internal static class RecoveryProgress
         }
 
         // Between the end of one PG and the start of the next, only the rate shows that they take turns.
-        var rate = await MeasureAsync(survey);
+        var hasRates = survey.IsLive || await survey.Cluster.IsReplicaAsync();
+        var rate = hasRates ? await MeasureAsync(survey) : null;
         if (rate is not { Objects: > 0 } && !moving.Exists(static pg => pg.Is(PgStates.Copying)))
         {
             return;
@@ -30,7 +31,7 @@ internal static class RecoveryProgress
 
         var objects = moving.Sum(ObjectsLeft);
         var degraded = moving.Count(static pg => pg.Harm < Harm.Slowness);
-        var status = $"{(degraded > 0 ? "Recovery" : "Backfill")} is in progress, {DescribeTime(survey, objects, rate)}.";
+        var status = $"{(degraded > 0 ? "Recovery" : "Backfill")} is in progress, {DescribeTime(objects, rate, hasRates)}.";
         List<string> evidence = [$"{Wording.Count(objects, "object")} {Wording.Is(objects)} left in {Impact.Name(moving)}."];
         if (rate is { Objects: > 0 })
         {
@@ -67,17 +68,17 @@ internal static class RecoveryProgress
     private static long ObjectsLeft(TroubledPg pg) =>
         pg.Placement.ObjectsToCopy / Math.Max(1, pg.Targets.Count() + pg.Pool.Size - pg.Placement.Up.Count(static osd => osd >= 0));
 
-    private static string DescribeTime(PgSurvey survey, long objects, Rate? rate) => rate switch
+    private static string DescribeTime(long objects, Rate? rate, bool hasRates) => rate switch
     {
         { Objects: > 0 } => $"and will take about {Wording.Duration(TimeSpan.FromSeconds(Math.Max(1, objects / rate.Objects)))}",
-        null when !survey.IsLive => "but a file has no rate from which to tell the remaining time",
+        null when !hasRates => "but a file has no rate from which to tell the remaining time",
         null => "but its rate is not known",
         _ => "but it copied less than one object per second just now, so the remaining time is not known",
     };
 
     private static async Task<Rate?> MeasureAsync(PgSurvey survey)
     {
-        var status = survey.IsLive ? await survey.Cluster.FindAsync("pg_status") : default;
+        var status = await survey.Cluster.FindAsync("pg_status");
         return status.ValueKind == JsonValueKind.Object
             ? new Rate((long)status.Number("recovering_objects_per_sec"), (long)status.Number("recovering_bytes_per_sec"))
             : null;

@@ -15,7 +15,8 @@ internal static class SilentOsds
         var held = up.Where(osd => survey.Map.FlagsOn(survey.Model.Osds[osd], "nodown").Any()).ToHashSet();
         if (!survey.IsLive && held.Count > 0)
         {
-            Skip(survey, "the flag nodown is set, and a file does not show whether those OSDs still run");
+            var source = await survey.Cluster.NameSourceAsync();
+            Skip(survey, $"the flag nodown is set, and a {source} does not show whether those OSDs still run");
         }
 
         if (!survey.IsLive || up.Count == 0)

@@ -155,7 +155,7 @@ internal sealed class SlowAnalysis(HistoryRecorder history) : IAnalysis
     {
         if (!await cluster.IsLiveAsync())
         {
-            throw new MissingDataException("the file has no cluster log");
+            throw new MissingDataException($"the {await cluster.NameSourceAsync()} has no cluster log");
         }
 
         var log = await cluster.QueryAsync(CephTarget.Mon, Pgs.LogLines.Command("cluster", "warn"));
