@@ -36,9 +36,10 @@ internal sealed record UsagePreview(IReadOnlyList<UsagePreview.Row> Osds, PlanSu
             }
         }
 
-        // Sorted bars form a curve that can be read with thousands of OSDs.
+        // Sorted bars form a curve that can be read with thousands of OSDs. What an OSD that is down will hold depends on when it
+        // returns, so the summary leaves it out too.
         var rows = model.Osds.Values.Where(static osd => osd.IsIn)
-            .Select(osd => new Row(osd.Id, osd.DeviceClass, Share(osd.Used, osd), Share(after[osd.Id], osd)))
+            .Select(osd => new Row(osd.Id, osd.DeviceClass, Share(osd.Used, osd), osd.IsUp ? Share(after[osd.Id], osd) : null))
             .OrderBy(static row => row.DeviceClass, StringComparer.Ordinal)
             .ThenByDescending(static row => row.Now);
         var layout = new Layout(model, view.Options, isMovable: static (_, _) => false);
