@@ -8,6 +8,8 @@ namespace MgrPlatform.Plugins.Rest;
 /// <summary>The cluster's documents, as the routes read them.</summary>
 internal sealed class ClusterView(ModuleHost host)
 {
+    private static readonly TimeSpan MonitorTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>Returns a document's content. JSON text inside a <c>{"json": "…"}</c> envelope is parsed.</summary>
     /// <exception cref="ProblemException">503: the manager has not got it yet.</exception>
     public async Task<JsonElement> GetAsync(string name, CancellationToken cancellationToken) =>
@@ -65,6 +67,24 @@ internal sealed class ClusterView(ModuleHost host)
         return reply.IsSuccess
             ? JsonElement.Parse(reply.Output)
             : throw new ProblemException(Server.HttpStatus.OfErrno(reply.Code), reply.Status, reply.Code);
+    }
+
+    /// <summary>Limits a read from the monitors, which do not reply while they have no quorum.</summary>
+    /// <exception cref="ProblemException">503: it has timed out.</exception>
+    public async Task<T> WaitForMonitorsAsync<T>(Func<CancellationToken, Task<T>> read, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(MonitorTimeout, host.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return await read(either.Token);
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            throw new ProblemException(
+                StatusCodes.Status503ServiceUnavailable,
+                $"the monitors did not respond in {MonitorTimeout.TotalSeconds} s; check their quorum");
+        }
     }
 
     /// <summary>Converts each item of a JSON array.</summary>

@@ -25,6 +25,8 @@ public sealed partial class RestModule : ServerModule
 {
     private const string PortKey = "port";
     private const int AddressInUse = 98; // EADDRINUSE
+    private const string AuthOptionIgnored =
+        "mgr/rest/enable_auth is false, but API keys are still required; run 'ceph enable_auth false' to disable them";
 
     private static readonly TimeSpan BindLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BindRetryDelay = TimeSpan.FromMilliseconds(100);
@@ -245,9 +247,19 @@ public sealed partial class RestModule : ServerModule
         await Auth.FollowOptionAsync(cancellationToken);
         if (Auth.IsOptionIgnored)
         {
-            Log.LogWarning("mgr/rest/enable_auth is false, but API keys are still required; run 'ceph enable_auth false' to disable them");
+            Log.LogWarning(AuthOptionIgnored);
         }
     }
+
+    /// <summary>Takes the value from the caller, because this module may not have been notified of it yet.</summary>
+    private string? FindOptionProblem(string option, string value) => option switch
+    {
+        "enable_auth" when value == "false" && Auth.IsEnabled => AuthOptionIgnored,
+        "server_names" => new ServerNames("", value, publicUrl: "").Problems is [var first, ..] ? first : null,
+        "public_url" => new ServerNames("", names: "", value).Problems is [var first, ..] ? first : null,
+        "allowed_origins" => new AllowedOrigins(value).Problems is [var first, ..] ? first : null,
+        _ => null,
+    };
 
     private IEnumerable<ModuleHealthCheck> OptionsCheck() =>
         OptionProblems.Take(1).Select(static first => new ModuleHealthCheck("REST_OPTION_IGNORED", first));
@@ -269,7 +281,7 @@ public sealed partial class RestModule : ServerModule
             .. OsdRoutes.Of(shared), .. OsdConfigRoutes.Of(shared),
             .. ClusterRoutes.Of(cluster), .. CommandRoutes.Of(catalog, Host), .. EventRoutes.Of(_events, Host.Time, draining),
             .. ClusterCommandRoutes.Of(catalog, Host), .. OverviewRoutes.Of(cluster, _status, History, Host.Time),
-            .. ModuleRoutes.Of(cluster, History, Host.Time), .. new RouteProxy(Host, draining).Routes,
+            .. new ModuleRoutes(cluster, History, Host.Time, FindOptionProblem).Routes, .. new RouteProxy(Host, draining).Routes,
             AssessmentRoute.Of(Host), ModuleDocumentRoute.Of(cluster),
         ];
         routes.Add(new RestRoute("GET", RouteScope.Root + "/openapi.json", "This document", async context =>

@@ -75,22 +75,6 @@ public sealed class ReadOnlyKeyTests
     }
 
     [Theory]
-    [InlineData("db_pwd", true)]
-    [InlineData("api_key", true)]
-    [InlineData("token_url", true)]
-    [InlineData("Password", true)]
-    [InlineData("greeting", false)]
-    public async Task An_option_whose_name_suggests_a_secret_is_marked_for_the_console(string name, bool isSensitive)
-    {
-        await using var rest = await RestFixture.StartAsync(setup =>
-            setup.AnswerCommand = (_, _) => CommandReply.Success($$"""[{"name": "{{name}}", "type": "str"}]"""));
-
-        var options = await rest.GetAsync("module/greeter/option");
-
-        Assert.Equal(isSensitive, (bool)options[0]!["sensitive"]!);
-    }
-
-    [Theory]
     [InlineData("module/greeter/option")]
     [InlineData("cluster/sync_object/mgr_map")]
     public async Task A_read_only_key_sees_neither_value_nor_default_of_a_text_option(string path)

@@ -27,8 +27,9 @@ internal static class ClusterCommandRoutes
 
         async Task ListAsync(HttpContext context)
         {
+            var ofMonitors = await new ClusterView(host).WaitForMonitorsAsync(monitors.ListAsync, context.RequestAborted);
             var all = (await modules.ListAsync(context.RequestAborted))
-                .UnionBy(await monitors.ListAsync(context.RequestAborted), static command => command.Prefix)
+                .UnionBy(ofMonitors, static command => command.Prefix)
                 .OrderBy(static command => command.Prefix, StringComparer.Ordinal);
             await Responses.WriteAsync(context, new JsonArray([.. all.Select(Describe)]));
         }

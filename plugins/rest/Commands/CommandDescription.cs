@@ -49,7 +49,10 @@ internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandAr
             else
             {
                 var argument = CommandArgument.Read(part).WithHelpFrom(description);
-                arguments.Add(argument with { IsSecret = secrets.Contains(argument.Name) });
+
+                // Ceph declares no secrets, but keeps them in its key-value store.
+                var isStoredValue = words is ["config-key", ..] && argument.Name == "val";
+                arguments.Add(argument with { IsSecret = isStoredValue || secrets.Contains(argument.Name) });
             }
         }
 

@@ -118,9 +118,13 @@ internal static class CommandRoutes
         var current = command.HasManifest && names.Exists(request.ContainsKey)
             ? (await catalog.ListAsync(cancellationToken)).FirstOrDefault(listed => listed.Prefix == command.Prefix)
             : command;
+
+        // These commands change maps that every client can read, and the monitors log them whole.
+        var isPublic = catalog.Target == CephTarget.Mon && command.Service is "osd" or "fs" or "mds";
         return AuditLog.Describe(request, names, name =>
             current?.Arguments.FirstOrDefault(argument => argument.Name == name) is { IsSecret: false } argument
-            && (argument.Type is "CephChoices" or "CephPoolname" || SecretClassifier.IsHarmless(command.Prefix, name, request[name])));
+            && (argument.Type is "CephChoices" or "CephPoolname" || SecretClassifier.IsHarmless(command.Prefix, name, request[name])
+                || (isPublic && SecretClassifier.IsPlain($"{request[name]}"))));
     }
 
     /// <summary>Checks the request against the description, and completes the command to send.</summary>

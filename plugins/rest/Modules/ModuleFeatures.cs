@@ -9,7 +9,7 @@ internal sealed class ModuleFeatures(JsonElement document)
 {
     public const string DocumentName = "module_features";
 
-    private const string OwnName = "rest";
+    public const string OwnName = "rest";
 
     /// <summary>One route of a module. The path is relative to the module's root and begins with a slash.</summary>
     /// <param name="Json">Its whole entry.</param>

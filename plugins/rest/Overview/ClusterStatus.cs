@@ -14,8 +14,6 @@ internal sealed class ClusterStatus
 {
     private const string MonitorsUnreachable = "MGR_MONITORS_UNREACHABLE";
 
-    private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
-
     /// <summary>The console asks every 5 s and discards a status after 15 s, which leaves the monitors at least 3 s to reply.</summary>
     private static readonly TimeSpan MaxReplyAge = TimeSpan.FromSeconds(7);
 
@@ -38,16 +36,7 @@ internal sealed class ClusterStatus
     {
         await RequireMonitorsAsync(cluster, cancellationToken);
         var (query, askedAt) = Ask(cluster, time);
-        JsonElement[] replies;
-        try
-        {
-            replies = await query.WaitAsync(CommandTimeout, time, cancellationToken);
-        }
-        catch (TimeoutException)
-        {
-            throw new ProblemException(StatusCodes.Status503ServiceUnavailable, "the monitors did not respond in 10 s; check their quorum");
-        }
-
+        var replies = await cluster.WaitForMonitorsAsync(query.WaitAsync, cancellationToken);
         var (status, health) = (JsonObject.Create(replies[0])!, JsonObject.Create(replies[1])!);
         var features = await ModuleFeatures.ReadAsync(cluster, cancellationToken);
         foreach (var (code, check) in health["checks"] as JsonObject ?? [])

@@ -51,7 +51,8 @@ internal static class OverviewRoutes
         HistoryRoute.Of(Root + "/pg_history", "Placement groups by state over time", _ => history.Pgs),
         HistoryRoute.Of(Root + "/io_history", "Client and recovery throughput over time", _ => history.Throughput),
         new("GET", Root + "/log", $"The last {LogEntries} entries of the cluster log or the audit log", async context =>
-            await Responses.WriteAsync(context, await cluster.AskAsync(CephTarget.Mon, LogCommand(context), context.RequestAborted)))
+            await Responses.WriteAsync(context, await cluster.WaitForMonitorsAsync(
+                token => cluster.AskAsync(CephTarget.Mon, LogCommand(context), token), context.RequestAborted)))
         {
             Query = new Dictionary<string, string> { ["channel"] = "cluster (the default) or audit" },
         },

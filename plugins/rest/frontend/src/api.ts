@@ -14,12 +14,26 @@ export function setKey(key: string): void {
   sessionStorage.setItem('key', key);
 }
 
+export const hasKey = (): boolean => Boolean(sessionStorage.getItem('key'));
+
 export function sentence(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
 /** The request may have arrived, so a change that fails with this error may have been made. */
 export class NoReplyError extends Error {}
+
+/** The manager has refused the key. */
+export class KeyError extends Error {
+  /** The manager's sentence about it, if the key has expired. */
+  readonly expiry?: string;
+
+  constructor(detail: string) {
+    const expiry = /Key '[^']+' expired at \S+\./.exec(detail)?.[0];
+    super(expiry ?? 'This key is not valid.');
+    this.expiry = expiry;
+  }
+}
 
 /** A command that failed, and printed something all the same. */
 class CommandError extends Error {
@@ -53,9 +67,10 @@ async function request(path: string, settings: RequestInit): Promise<Response> {
     throw new NoReplyError("The manager is not responding. After a failover, 'ceph mgr services' shows the new address.");
   });
   if (response.status === 401) {
+    const error = new KeyError((await response.json().catch(() => ({}))).detail ?? '');
     setKey('');
-    events.dispatchEvent(new Event('refused'));
-    throw new Error('This key is not valid.');
+    events.dispatchEvent(new CustomEvent('refused', { detail: error }));
+    throw error;
   }
   if (!response.ok) {
     const { detail = `The request failed with HTTP status ${response.status}.`, stdout } = await response.json().catch(() => ({}));

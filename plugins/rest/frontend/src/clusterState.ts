@@ -23,10 +23,10 @@ export interface Status {
   health: { status: Severity; checks: Record<string, Check> };
   quorum_names: string[];
   active_manager: string;
-  monmap: { num_mons: number };
+  monmap: { epoch: number; num_mons: number };
   mgrmap: { num_standbys: number };
-  osdmap: { num_osds: number; num_up_osds: number; num_in_osds: number };
-  fsmap: { by_rank: { name: string; status: string }[]; 'up:standby'?: number };
+  osdmap: { epoch: number; num_osds: number; num_up_osds: number; num_in_osds: number };
+  fsmap: { epoch: number; by_rank: { name: string; status: string }[]; 'up:standby'?: number };
   pgmap: Partial<Record<Rate, number>> & {
     pgs_by_state: { state_name: string; count: number }[];
     num_pgs: number; num_pools: number; num_objects: number; data_bytes: number; bytes_used: number; bytes_total: number;
@@ -36,6 +36,15 @@ export interface Status {
 
 /** If there is a problem, the status is the last one that was received. */
 export interface ClusterState { status?: Status; problem: string }
+
+export const ClusterContext = createContext<ClusterState>({ problem: '' });
+
+/** It changes with a map, with the set of health checks, and when the status becomes unknown. */
+export function versionOf({ status, problem }: ClusterState): string {
+  return !status || problem
+    ? 'unknown'
+    : [status.osdmap.epoch, status.monmap.epoch, status.fsmap.epoch, status.quorum_names, Object.keys(status.health.checks).sort()].join();
+}
 
 /** The status comes from the monitors. Modules read the manager's copy of the health, which can follow seconds later. */
 function refreshPages(): void {

@@ -12,18 +12,9 @@ export const HIDDEN = '***';
 
 export const isSecret = ({ schema }: Argument): boolean => (schema.items ?? schema).format === 'password';
 
-const SECRET_OPTION = /(^|[-_/ ])(password|passwd|passphrase|pwd|secret|token|credentials?|community|(?<!per_)key|encryption_keys)$/i;
-
-/** Ceph declares no secrets. Its key-value store is where it keeps them, and the name of an option shows whether it is one. */
-function isSecretOfCeph(prefix: string, { name }: Argument, values: Values): boolean {
-  return (prefix === 'config set' && name === 'value' && SECRET_OPTION.test(`${values.name}`))
-    || (['config-key set', 'config-key put'].includes(prefix) && name === 'val');
-}
-
 /** The values as the page may show them. */
 export function withoutSecrets(command: Signature, values: Values): Values {
-  const secrets = command.arguments
-    .filter((argument) => argument.name in values && (isSecret(argument) || isSecretOfCeph(command.prefix, argument, values)));
+  const secrets = command.arguments.filter((argument) => argument.name in values && isSecret(argument));
   return { ...values, ...Object.fromEntries(secrets.map(({ name }) => [name, HIDDEN])) };
 }
 
@@ -44,5 +35,6 @@ export function argumentsOf(values: Values, kinds: Record<string, 'optional' | '
 
 /** The flags of these two commands restore access or risk data, so the manager refuses them from a module such as rest. */
 export function hasAdminFlag(prefix: string, values: Values): boolean {
-  return ['module rollback', 'module reload'].includes(prefix) && Object.values(values).includes(true);
+  const isSet = ([name, value]: [string, Values[string]]) => value === true && name !== 'dry_run';
+  return ['module rollback', 'module reload'].includes(prefix) && Object.entries(values).some(isSet);
 }

@@ -4,6 +4,7 @@ import { query, type Values } from './api';
 import { HIDDEN } from './commandModel';
 import { useRepeat } from './hooks';
 import { HostContext, MANAGER, programFor, type ModuleHost } from './moduleHost';
+import { changesOption } from './optionCheck';
 
 const REFRESH_SECONDS = 30;
 
@@ -39,9 +40,9 @@ export function maskedSettingsFor(who: string, settings: Setting[]): Setting[] {
   return settings.filter((one) => one.who !== one.section && covers(one.section, sectionOf(who)));
 }
 
-function describe(prefix: string, who: string, settings: Setting[], mayShow: (value: string) => boolean): string {
+function describe(prefix: string, who: string, settings: Setting[], isSensitive: boolean): string {
   const others = settings.filter((one) => one.who !== who);
-  const listed = ({ who: place, value }: Setting) => `${place} (“${mayShow(value) ? value : HIDDEN}”)`;
+  const listed = ({ who: place, value }: Setting) => `${place} (“${isSensitive ? HIDDEN : value}”)`;
   const fallback = settingFor(who, others);
   const overrides = others.filter((one) => one !== fallback && covers(sectionOf(who), one.section));
   const masked = maskedSettingsFor(who, others).filter((one) => !overrides.includes(one));
@@ -55,14 +56,13 @@ function describe(prefix: string, who: string, settings: Setting[], mayShow: (va
   ].filter(Boolean).join(' ');
 }
 
-/** Which value applies after 'config set' or 'config rm'. Text may be a password, so it is masked unless it is known not to be. */
-export function useSectionNote(prefix: string, { who, name }: Values, isSensitive?: boolean): string {
+/** Which value applies after 'config set' or 'config rm'. */
+export function useSectionNote(prefix: string, { who, name }: Values, isSensitive: boolean): string {
   const host = useContext(HostContext);
-  const [note, setNote] = useState('');
-  const mayShow = (value: string) => !(isSensitive ?? !/^(-?[\d.]+|true|false)$/.test(value));
+  const [settings, setSettings] = useState<Setting[]>();
   const failure = useRepeat(prefix, async () => {
-    const settings = ['config set', 'config rm'].includes(prefix) ? await readSettings(host, `${who}`, `${name}`) : undefined;
-    setNote(settings ? describe(prefix, `${who}`, settings, mayShow) : '');
+    setSettings(changesOption(prefix) ? await readSettings(host, `${who}`, `${name}`) : undefined);
   }, REFRESH_SECONDS);
+  const note = settings ? describe(prefix, `${who}`, settings, isSensitive) : '';
   return failure ? `It is unknown which value will apply. ${failure}` : note;
 }

@@ -16,6 +16,21 @@ const BLOCKING = ['PG_AVAILABILITY', 'OSD_FULL', 'POOL_FULL', 'OBJECT_UNFOUND', 
 export const blocksIo = (code: string, check: Check): boolean => (
   BLOCKING.includes(code) || (code === 'OSDMAP_FLAGS' && /pause(rd|wr)/.test(check.summary.message)));
 
+const CLEAN_PARTS = ['active', 'clean', 'scrubbing', 'deep', 'snaptrim', 'snaptrim_wait'];
+/** I/O is blocked, data is damaged, or the state is no longer known. */
+const BAD_PARTS = [
+  'stale', 'down', 'incomplete', 'laggy', 'wait', 'inconsistent', 'failed_repair', 'snaptrim_error', 'recovery_unfound', 'backfill_unfound',
+];
+
+/** The worst part of a PG's state, such as stale+active+clean, decides. A part that is not listed is never good. */
+export function moodOfPgState(state: string): 'good' | 'warn' | 'bad' {
+  const parts = state.split('+');
+  if (!parts.includes('active') || parts.some((part) => BAD_PARTS.includes(part))) {
+    return 'bad';
+  }
+  return parts.includes('clean') && parts.every((part) => CLEAN_PARTS.includes(part)) ? 'good' : 'warn';
+}
+
 function rankOf([code, check]: [string, Check]): number {
   if (check.muted) {
     return 3;

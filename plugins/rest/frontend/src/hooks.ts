@@ -1,12 +1,11 @@
 import { createContext, type RefObject } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, get, sentence, type Session } from './api';
-import type { ClusterState } from './clusterState';
 import type { PagesByModule } from './pageModel';
 
-export const SessionContext = createContext<Session>({ name: '', read_only: true });
+const RETRY_SECONDS = 5;
 
-export const ClusterContext = createContext<ClusterState>({ problem: '' });
+export const SessionContext = createContext<Session>({ name: '', read_only: true });
 
 /** The pages of the modules that are running. */
 export const PagesContext = createContext<PagesByModule>({});
@@ -16,12 +15,15 @@ export function useRepeat(key: string, step: () => Promise<void>, seconds: numbe
   const [problem, setProblem] = useState('');
   useLayoutEffect(() => {
     const ending = new AbortController();
-    let isBusy = false, isDue = false;
+    let isBusy = false, isDue = false, retry = 0;
     async function take() {
       isDue = !document.hidden;
       while (isDue && !isBusy && !ending.signal.aborted) {
         [isDue, isBusy] = [false, true];
-        setProblem(await step().then(() => '', sentence));
+        clearTimeout(retry);
+        const failure = await step().then(() => '', sentence);
+        setProblem(failure);
+        retry = failure && seconds > RETRY_SECONDS ? setTimeout(take, 1000 * RETRY_SECONDS) : 0;
         isBusy = false;
       }
     }

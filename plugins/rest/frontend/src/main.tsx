@@ -1,8 +1,8 @@
 import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { events, get, listen, setKey, type Session } from './api';
-import { DownContext, useDown, useStatus } from './clusterState';
-import { ClusterContext, PagesContext, SessionContext, useLive } from './hooks';
+import { events, get, hasKey, KeyError, listen, setKey, type Session } from './api';
+import { ClusterContext, DownContext, useDown, useStatus } from './clusterState';
+import { PagesContext, SessionContext, useLive } from './hooks';
 import { RatiosContext, type FullRatios } from './limits';
 import { HostContext, MANAGER, withHints, type ModuleHost } from './moduleHost';
 import { linkToPage, type PagesByModule } from './pageModel';
@@ -113,16 +113,31 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
   );
 }
 
-function Console({ first }: { first?: Session }) {
-  const [session, setSession] = useState(first);
-  const [notice, setNotice] = useState('');
+const noticeOf = ({ expiry }: KeyError) => expiry ?? 'Your key is no longer valid. It may have been deleted.';
+
+interface Start { session?: Session; notice: string }
+
+/** The key of this tab can have become invalid while the console was not loaded. */
+async function resume(): Promise<Start> {
+  const hadKey = hasKey();
+  try {
+    return { session: await get<Session>('session'), notice: '' };
+  } catch (error) {
+    return { notice: hadKey && error instanceof KeyError ? noticeOf(error) : '' };
+  }
+}
+
+function Console({ start }: { start: Start }) {
+  const [session, setSession] = useState(start.session);
+  const [notice, setNotice] = useState(start.notice);
   function leave() {
     setKey('');
     setSession(undefined);
   }
   useEffect(() => {
-    function refuse() {
-      setNotice((shown) => session?.name ? 'Your key is no longer valid. It has expired or was deleted.' : shown);
+    function refuse(event: Event) {
+      // Later requests have no key, so only the first refusal has the reason.
+      setNotice((shown) => shown || (session?.name ? noticeOf((event as CustomEvent<KeyError>).detail) : ''));
       leave();
     }
     events.addEventListener('refused', refuse);
@@ -136,4 +151,4 @@ function Console({ first }: { first?: Session }) {
 }
 
 document.documentElement.dataset.theme = localStorage.getItem('theme') ?? '';
-render(<Console first={await get<Session>('session').catch(() => undefined)} />, document.body);
+render(<Console start={await resume()} />, document.body);

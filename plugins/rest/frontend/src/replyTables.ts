@@ -10,6 +10,20 @@ const isRow = (value: unknown): value is Row => (
   typeof value === 'object' && value !== null && !Array.isArray(value) && Object.keys(value).length > 0);
 const isList = (value: unknown): value is Row[] => Array.isArray(value) && value.length > 0 && value.every(isRow);
 
+const LEADING_KEYS = ['name', 'id', 'rank', 'type', 'state'];
+
+/** JSON has no units. Most of Ceph's keys for a number of bytes have that word, and these are the known exceptions. */
+const SIZE_KEYS = new Map([['fs status', /^(used|avail)$/], ['df', /^stats\.(stored(_\w+)?|max_avail|avail_raw)$/]]);
+
+export const isSize = (prefix: string, key: string): boolean => /(^|[._])bytes($|[._])/.test(key) || !!SIZE_KEYS.get(prefix)?.test(key);
+
+/** The keys of all rows. If a command has only sorted them, those that identify a row come first. */
+export function columnsOf(rows: Row[]): string[] {
+  const keys = [...new Set(rows.flatMap(Object.keys))];
+  const isSorted = rows.every((row) => Object.keys(row).every((key, index, all) => index === 0 || all[index - 1] < key));
+  return isSorted ? [...new Set([...LEADING_KEYS.filter((key) => keys.includes(key)), ...keys])] : keys;
+}
+
 /** An integer above 2^53 stays text, because JavaScript would round it. */
 export function parseExactly(json: string): object {
   return JSON.parse(json, (_, value, context?: { source?: string }) => (

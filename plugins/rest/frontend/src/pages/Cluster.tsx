@@ -3,17 +3,16 @@ import { useContext } from 'preact/hooks';
 import type { History } from '../api';
 import type { ClusterState, Rate, Status } from '../clusterState';
 import { bytes, count, percent } from '../format';
+import { moodOfPgState } from '../healthModel';
 import { PagesContext } from '../hooks';
 import { Meter, Problem } from '../parts/Notes';
-import { Plot, type Mood } from '../parts/Plot';
+import { Plot } from '../parts/Plot';
 import { TimeRange, useHistory } from '../parts/TimeRange';
 import { ClusterJobs } from './ClusterJobs';
 import { DiagnosedChecks } from './Diagnosis';
 import { HealthChecks } from './HealthChecks';
 
 const THROUGHPUT: [Rate, string][] = [['read_bytes_sec', 'read'], ['write_bytes_sec', 'write'], ['recovering_bytes_per_sec', 'recovery']];
-
-const moodOf = (state: string): Mood => (state.includes('clean') ? 'good' : state.includes('active') ? 'warn' : 'bad');
 
 function Tile({ title, figure, isShort, children }: { title: string; figure: string; isShort?: boolean; children: ComponentChildren }) {
   return (
@@ -65,13 +64,13 @@ function Throughput() {
 
 function PlacementGroups({ pgmap }: Pick<Status, 'pgmap'>) {
   const [history, range] = useHistory<History>('cluster/pg_history');
-  const lines = Object.entries(history?.series ?? {}).map(([name, values = []]) => ({ name, values, mood: moodOf(name) }));
+  const lines = Object.entries(history?.series ?? {}).map(([name, values = []]) => ({ name, values, mood: moodOfPgState(name) }));
   return (
     <section class="card">
       <div class="bar">
         <h2>{count(pgmap.num_pgs)} placement groups</h2>
         {pgmap.pgs_by_state.map(({ state_name: state, count: many }) => (
-          <span class={`badge ${moodOf(state)}`}>{count(many)} {state}</span>
+          <span class={`badge ${moodOfPgState(state)}`}>{count(many)} {state}</span>
         ))}
       </div>
       {history && <Plot time={history.time} lines={lines} range={range} ticks="whole" format={count} />}

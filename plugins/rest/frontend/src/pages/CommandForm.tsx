@@ -1,9 +1,11 @@
 import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, outputOf, queryOf, run, type Reply, type Values } from '../api';
+import { ClusterContext, versionOf } from '../clusterState';
 import { hasAdminFlag, isSecret, type Argument, type Command } from '../commandModel';
 import { useSectionNote } from '../configSections';
 import { dateTime } from '../format';
 import { SessionContext } from '../hooks';
+import { maskedIf, useSensitive } from '../optionCheck';
 import { messageOfFailure, watchReply, type Message } from '../outcome';
 import type { Section } from '../pageModel';
 import { ReplyView, VIEWS, type View } from '../parts/ReplyView';
@@ -12,8 +14,15 @@ import { CommandLine, MessageView } from '../parts/Notes';
 import { StructuredOutput } from '../parts/StructuredOutput';
 import { SuggestionsContext, type Suggestion } from '../suggestions';
 
-/** `request` identifies the run, so that a late reply to other values is dropped. */
-interface Outcome { request?: symbol; reply?: Reply; failure?: Message; overdue?: Message; isRunning?: boolean; time?: number }
+interface Outcome {
+  /** Identifies the run, so that a late reply to other values is dropped. */
+  request?: symbol;
+  /** The version of the cluster when the command was sent. */
+  version?: string;
+  reply?: Reply; failure?: Message; overdue?: Message; isRunning?: boolean; time?: number;
+}
+
+const OUTDATED: Message = { text: 'This result is outdated, because the cluster has changed. Run the command again.', mood: 'warn' };
 
 const MAX_QUERY_LENGTH = 8000;
 
@@ -123,8 +132,8 @@ function Failure({ message }: { message: Message }) {
 }
 
 /** Ceph's reply to 'config set' is empty, even if another section overrides the value. */
-function Overrides({ values }: { values: Values }) {
-  const text = useSectionNote('config set', values);
+function Overrides({ values, isSensitive }: { values: Values; isSensitive: boolean }) {
+  const text = useSectionNote('config set', values, isSensitive);
   return text ? <MessageView message={{ text, mood: 'warn' }} /> : null;
 }
 
@@ -141,6 +150,10 @@ export function CommandForm({ command, section, initial = {} }: { command: Comma
   const obstacle = obstacleOf(command, values, isReadOnly);
   const fields = fieldsOf(command, section);
   const isStructured = section?.output === 'structured';
+  const isSensitive = useSensitive(command.prefix, values);
+  const version = versionOf(useContext(ClusterContext));
+  // The reply to a change describes that change, and stays true.
+  const isOutdated = onlyReads && outcome.reply !== undefined && outcome.version !== version;
   // Editing discards the result, and the result of a change must not be missed.
   const isLocked = outcome.isRunning && !onlyReads;
   const read = (element: HTMLFormElement) => setValues({ ...valuesOf(element, fields), ...section?.args });
@@ -154,7 +167,7 @@ export function CommandForm({ command, section, initial = {} }: { command: Comma
 
   async function send(wanted: View) {
     const request = Symbol();
-    const update = (next: Outcome) => setOutcome((current) => (current.request === request ? { ...next, request } : current));
+    const update = (next: Outcome) => setOutcome((current) => (current.request === request ? { ...next, request, version } : current));
     setOutcome({ request, isRunning: true });
     // Proxies log URLs, but a read-only key cannot send a POST request.
     const fitsInUrl = onlyReads && !command.arguments.some(isSecret) && (isReadOnly || !values.inbuf);
@@ -194,7 +207,7 @@ export function CommandForm({ command, section, initial = {} }: { command: Comma
         {!onlyReads && !section && (
           <details inert={isLocked}><summary>Input data (ceph -i)</summary><textarea name="inbuf" aria-label="Input" rows={5} /></details>
         )}
-        <CommandLine command={command} values={values} />
+        <CommandLine command={maskedIf(isSensitive, command)} values={values} />
         {outcome.overdue && <MessageView message={outcome.overdue} />}
         <div class="bar">
           <button ref={runButton} class="main" disabled={obstacle !== ''}>{outcome.isRunning ? 'Running…' : 'Run'}</button>
@@ -205,10 +218,15 @@ export function CommandForm({ command, section, initial = {} }: { command: Comma
         </div>
       </form>
       {outcome.failure && <Failure message={outcome.failure} />}
-      {command.prefix === 'config set' && outcome.reply && !outcome.failure && <Overrides values={values} />}
-      {outcome.reply && (isStructured
-        ? <StructuredResult reply={outcome.reply} time={outcome.time!} section={section} />
-        : <ReplyView reply={outcome.reply} view={view} />)}
+      {command.prefix === 'config set' && outcome.reply && !outcome.failure && <Overrides {...{ values, isSensitive }} />}
+      {isOutdated && <MessageView message={OUTDATED} />}
+      {outcome.reply && (
+        <div class={isOutdated ? 'outdated' : undefined}>
+          {isStructured
+            ? <StructuredResult reply={outcome.reply} time={outcome.time!} section={section} />
+            : <ReplyView prefix={command.prefix} reply={outcome.reply} view={view} />}
+        </div>
+      )}
       {isAsking && (
         <Confirm change={{ ...command, values }} onAnswer={(isMeant) => (setAsking(false), isMeant && send(view))} />
       )}

@@ -22,14 +22,14 @@ function HealthCheck({ code, check, isOpen, links }: { code: string; check: Chec
   );
 }
 
-/** Only the first few are expanded, or one if a diagnosis must fit below them. */
+/** Only the first few are expanded, or none if a diagnosis must fit below them. */
 export function HealthChecks({ checks, isCompact }: { checks: Record<string, Check>; isCompact: boolean }) {
   const sorted = sortedChecks(checks);
   const linksFor = useHealthLinks();
   return sorted.length === 0 ? null : (
     <section class="checks" aria-label="Health checks">
       {sorted.map(([code, check], index) => (
-        <HealthCheck key={code} code={code} check={check} isOpen={index < (isCompact ? 1 : OPEN_CHECKS)} links={linksFor(code)} />
+        <HealthCheck key={code} code={code} check={check} isOpen={!isCompact && index < OPEN_CHECKS} links={linksFor(code)} />
       ))}
     </section>
   );

@@ -23,6 +23,7 @@ function Channel({ channel, filter }: { channel: keyof typeof CHANNELS; filter: 
     <>
       <Problem text={problem} />
       <section class="card">
+        {entries && filter && <p class="faint">The filter covers only the last {entries.length} entries.</p>}
         {entries && lines.length === 0 && <p class="faint">No matching entries.</p>}
         <LogLines label={CHANNELS[channel]} lines={lines} isTall />
       </section>

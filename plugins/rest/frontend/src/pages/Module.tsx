@@ -50,7 +50,7 @@ export function Module({ name }: { name: string }) {
       </div>
       <ModuleJobs module={name} />
       <ModuleMetrics module={name} />
-      <ModuleSchedules module={name} onChange={ask} />
+      <ModuleSchedules module={name} isRunning={module.state === 'running'} onChange={ask} />
       {info && <ModuleInterfaces module={name} info={info} />}
       {info && (
         <ModuleTrust info={info} mode={module.mode} isReadOnly={isReadOnly} onMode={(mode) => ask('module mode', { module: name, mode })} />

@@ -10,7 +10,9 @@ interface Schedule {
 
 const MOODS: Record<string, string> = { waiting: 'good', running: 'info', paused: 'warn', failing: 'bad' };
 
-function Row({ module, schedule, onChange }: { module: string; schedule: Schedule; onChange: Ask }) {
+interface Props { module: string; isRunning: boolean; onChange: Ask }
+
+function Row({ module, isRunning, schedule, onChange }: Props & { schedule: Schedule }) {
   const { read_only: isReadOnly } = useContext(SessionContext);
   const { name, state, last_run: last, last_duration_s: seconds, next_run: next } = schedule;
   const actions = state === 'paused' ? { Run: 'run', Resume: 'resume' } : { Run: 'run', Pause: 'pause' };
@@ -25,7 +27,7 @@ function Row({ module, schedule, onChange }: { module: string; schedule: Schedul
       <div><small class="faint">Next run</small><p>{next ? dateTime(next) : '–'}</p></div>
       <div class="bar end">
         {Object.entries(actions).map(([title, action]) => (
-          <button disabled={isReadOnly} aria-label={`${title} ${name}`}
+          <button disabled={isReadOnly || (action === 'run' && !isRunning)} aria-label={`${title} ${name}`}
             onClick={() => onChange(`module schedule ${action}`, { module, schedule: name })}>{title}</button>
         ))}
       </div>
@@ -34,13 +36,13 @@ function Row({ module, schedule, onChange }: { module: string; schedule: Schedul
   );
 }
 
-export function ModuleSchedules({ module, onChange }: { module: string; onChange: Ask }) {
-  const [schedules = []] = useLive<Schedule[]>(`module/${module}/schedule`, 2, ['changed']);
+export function ModuleSchedules(props: Props) {
+  const [schedules = []] = useLive<Schedule[]>(`module/${props.module}/schedule`, 2, ['changed']);
   return schedules.length === 0 ? null : (
     <section class="card">
       <h2>Schedules</h2>
       <div role="list" aria-label="Schedules" class="stack">
-        {schedules.map((schedule) => <Row key={schedule.name} module={module} schedule={schedule} onChange={onChange} />)}
+        {schedules.map((schedule) => <Row key={schedule.name} schedule={schedule} {...props} />)}
       </div>
     </section>
   );

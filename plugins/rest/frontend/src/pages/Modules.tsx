@@ -26,8 +26,10 @@ const rankOf = ({ state, condition }: ModuleStatus) => (state === 'failed' ? 0 :
 /** Being disabled is no problem, unless the module would not load. */
 export const problemOf = (module: ModuleStatus) => (module.condition === 'disabled' && !module.reason ? '' : module.explanation);
 
+const stateOf = ({ state, condition }: ModuleStatus) => (condition === 'outdated' ? condition : state);
+
 export function State({ module }: { module: ModuleStatus }) {
-  const state = module.condition === 'outdated' ? module.condition : module.state;
+  const state = stateOf(module);
   return (
     <>
       <span class={`badge ${{ running: 'good', failed: 'bad', disabled: '' }[state] ?? 'warn'}`}>{state}</span>
@@ -81,7 +83,7 @@ export function Modules() {
   const [modules = [], problem] = useLive<ModuleStatus[]>('module', 2);
   const [filter, setFilter] = useState('');
   const wanted = filter.trim().toLowerCase();
-  const found = modules.filter(({ name, state, mode, language }) => `${name} ${state} ${mode} ${language}`.includes(wanted))
+  const found = modules.filter((one) => `${one.name} ${stateOf(one)} ${one.mode} ${one.language}`.includes(wanted))
     .sort((one, other) => rankOf(one) - rankOf(other));
   return (
     <div class="stack">

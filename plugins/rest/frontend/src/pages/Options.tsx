@@ -1,21 +1,22 @@
 import type { ComponentChildren } from 'preact';
 import { useContext, useState } from 'preact/hooks';
 import { get, type Values } from '../api';
+import { ClusterContext } from '../clusterState';
 import { commandLine } from '../commandLine';
 import { argumentsOf, HIDDEN } from '../commandModel';
 import { maskedSettingsFor, readSettings, settingFor } from '../configSections';
-import { ClusterContext, SessionContext, useLive } from '../hooks';
+import { SessionContext, useLive } from '../hooks';
 import { HostContext, type ModuleHost } from '../moduleHost';
 import { readSettled, type Message } from '../outcome';
 import type { Ask } from '../parts/Change';
-import { CommandLine } from '../parts/Notes';
+import { CommandLine, MessageView } from '../parts/Notes';
 
 /** The section that the console sets, which all managers share. */
 const SHARED = 'mgr';
 const RELOAD = 'The module may use the old value until it is reloaded.';
 
 type Option = Record<'name' | 'type' | 'value' | 'default' | 'allowed' | 'description', string>
-  & { sensitive: boolean; needs_reload: boolean; secret?: boolean; is_set?: boolean };
+  & { sensitive: boolean; needs_reload: boolean; problem: string | null; secret?: boolean; is_set?: boolean };
 
 function describeValue({ value, sensitive, default: fallback }: Option): string {
   const quoted = `“${sensitive ? HIDDEN : value || fallback}”`;
@@ -81,6 +82,7 @@ function Field({ option, onSave }: { option: Option; onSave: (value: string, onS
       {isChanged && draft?.base !== option.value && (
         <p class="note warn">The option has changed to {describeValue(option)} since you began to edit it.</p>
       )}
+      {option.problem && <MessageView message={{ text: option.problem, mood: 'warn' }} />}
       {option.needs_reload && <p class="note warn">{RELOAD}</p>}
     </form>
   );
@@ -101,6 +103,7 @@ async function readApplied(host: ModuleHost, manager: string, module: string, be
     !isApplied(option) && 'The manager has not applied a new value.',
     removal.who !== SHARED && `That value is set for ${removal.who}. To remove it, run: ${
       commandLine(host, { prefix: 'config rm', arguments: argumentsOf(removal) }, removal)}`,
+    option.problem,
     option.needs_reload && RELOAD,
   ].filter(Boolean);
   return { text: [`${option.name} is now ${describeValue(option)}.`, ...warnings].join('\n'), mood: warnings.length > 0 ? 'warn' : 'good' };
@@ -115,7 +118,6 @@ export function Options({ module, onChange }: { module: string; onChange: Ask })
     const values = { who: SHARED, name: `mgr/${module}/${option.name}`, ...(value && { value }) };
     onChange(value ? 'config set' : 'config rm', values, {
       arguments: argumentsOf(values, { value: option.sensitive ? 'secret' : undefined }),
-      isSensitive: option.sensitive,
       readResult: () => readApplied(host, manager, module, option).finally(onSaved),
     });
   }

@@ -23,21 +23,24 @@ const UNKNOWN = <span class="faint">unknown</span>;
 /** Ceph reports no available space until the OSDs have reported theirs. */
 const isRoomKnown = (pool: Pool) => pool.full || (pool.complete && pool.max_avail > 0);
 
-function quotaOf({ quota_bytes_left: size, quota_objects_left: objects }: Pool): string {
+/** A line for each quota. */
+function quotasOf({ complete, quota_bytes_left: size, quota_objects_left: objects }: Pool): string[] {
+  if (!complete) {
+    return [];
+  }
   if (size === 0 || objects === 0) {
-    return 'quota reached';
+    return ['quota reached'];
   }
   const left = [...(size === null ? [] : [bytes(size)]), ...(objects === null ? [] : [`${count(objects)} objects`])];
-  return left.length > 0 ? `quota: ${left.join(', ')} left` : '';
+  return left.map((amount) => `quota: ${amount} left`);
 }
 
 /** MAX AVAIL of 'ceph df', unless the pool refuses writes. A quota is a separate limit, which Ceph does not subtract. */
 function Available({ pool }: { pool: Pool }) {
-  const quota = pool.complete ? quotaOf(pool) : '';
   return (
     <>
       {pool.full ? <span class="badge bad">full</span> : pool.max_avail > 0 ? bytes(pool.max_avail) : UNKNOWN}
-      {quota && <><br /><small class="faint" title={quota}>{quota}</small></>}
+      {quotasOf(pool).map((quota) => <><br /><small class="faint" title={quota}>{quota}</small></>)}
     </>
   );
 }
@@ -69,7 +72,7 @@ export function Pools(cluster: ClusterState) {
       <Problem text={problem} />
       <h1>Pools</h1>
       <LongList label="Pools" class={problem ? 'card pools stale' : 'card pools'} heads={HEADS}
-        items={pools ?? []} rowHeight={52} row={(pool) => (
+        items={pools ?? []} rowHeight={pools?.some((pool) => quotasOf(pool).length > 1) ? 70 : 52} row={(pool) => (
           <div class="row" role="row" key={pool.id}>
             <span role="cell">
               <button class="link" title={pool.name} onClick={() => setChosen(pool.id)}>{pool.name}</button><br />

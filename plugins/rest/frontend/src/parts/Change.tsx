@@ -1,6 +1,6 @@
 // A change that a button starts: its confirmation, and the message about its result.
 import type { ComponentChildren } from 'preact';
-import { useContext, useEffect, useRef, useState } from 'preact/hooks';
+import { useContext, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, run, sentence, type Values } from '../api';
 import { commandLine } from '../commandLine';
 import { argumentsOf } from '../commandModel';
@@ -43,13 +43,37 @@ async function addState(reply: Message, readResult?: Request['readResult']): Pro
   return state ? { text: `${state.text}\n${reply.text}`.trim(), mood: state.mood === 'good' ? reply.mood : state.mood } : reply;
 }
 
+/** A change can remove the button that started it. Returns a function that notes that button, so that its section gets the focus. */
+function useFocusKeeper(): () => void {
+  const origin = useRef<{ button: Element; place: HTMLElement }>(undefined);
+  useLayoutEffect(() => {
+    if (origin.current && !origin.current.button.isConnected) {
+      const { place } = origin.current;
+      origin.current = undefined;
+      if (document.activeElement === document.body) {
+        place.tabIndex = -1;
+        place.focus({ preventScroll: true });
+      }
+    }
+  });
+  return () => {
+    const button = document.activeElement;
+    const place = button?.closest<HTMLElement>('section, main');
+    origin.current = button && place ? { button, place } : undefined;
+  };
+}
+
 /** Returns a function that runs a command once it is confirmed, and the elements that show the question and the result. */
 export function useChange(): [Ask, ComponentChildren] {
   const host = useContext(HostContext);
   const [asked, setAsked] = useState<Request>();
   const [result, setResult] = useState<Result>();
   const latest = useRef<Request>(undefined);
-  const ask: Ask = (prefix, values, details) => setAsked({ prefix, values, arguments: argumentsOf(values), ...details });
+  const noteFocus = useFocusKeeper();
+  const ask: Ask = (prefix, values, details) => {
+    noteFocus();
+    setAsked({ prefix, values, arguments: argumentsOf(values), ...details });
+  };
   async function carryOut(request: Request) {
     const { prefix, values, readResult } = (latest.current = request);
     const line = commandLine(host, request, values) ?? prefix;

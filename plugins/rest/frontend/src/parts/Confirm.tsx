@@ -5,6 +5,7 @@ import { withoutSecrets, type Signature } from '../commandModel';
 import { useSectionNote } from '../configSections';
 import { consequenceOf, type Consequence } from '../consequences';
 import { HostContext, isHeld } from '../moduleHost';
+import { maskedIf, useSensitive } from '../optionCheck';
 import { NoteView, WrappedTable } from './Findings';
 import { CommandLine, useHints } from './Notes';
 
@@ -15,8 +16,6 @@ export interface Change extends Signature {
   consequence?: Consequence;
   /** Why the console cannot run it. The dialog then only shows the line for a shell. */
   obstacle?: string;
-  /** Whether the option that it changes may be a secret, if that is known. */
-  isSensitive?: boolean;
 }
 
 interface Props { change: Change; onAnswer: (isMeant: boolean) => void }
@@ -27,14 +26,18 @@ export function Confirm({ change, onAnswer }: Props) {
   const host = useContext(HostContext);
   const observing = `The console is in observe mode. To allow changes, run: ${host.cli} module mode rest act`;
   const { prefix, obstacle = isHeld(host, 'rest') ? observing : undefined } = change;
-  const values = withoutSecrets(change, change.values);
+  const isSensitive = useSensitive(prefix, change.values);
+  const shown = maskedIf(isSensitive, change);
+  const values = withoutSecrets(shown, change.values);
   const { text, removes, destroys } = change.consequence ?? consequenceOf(prefix, values, change.help);
-  const effect = useHints(`${text} ${useSectionNote(prefix, values, change.isSensitive)}`.trim());
-  const { note, comparison, override, isRefused } = useReview(change, values, removes);
+  const effect = useHints(`${text} ${useSectionNote(prefix, values, isSensitive)}`.trim());
+  const { note, comparison, override, isRefused } = useReview(change, change.values, removes, change.obstacle !== undefined);
   const [agreedKey, setAgreedKey] = useState<string>();
   const isBlocked = override !== undefined && override.key !== agreedKey;
   const isHarmful = destroys || note.severity === 'unsafe';
-  const question = destroys ? 'This cannot be undone' : 'Change the cluster?';
+  const warning = destroys ? 'This cannot be undone' : 'Change the cluster?';
+  // A dry run is confirmed too, because only the command's own code keeps it from making changes.
+  const question = values.dry_run === true ? 'Start a dry run?' : warning;
   // Next to a command that cancels something, 'Cancel' would have two meanings.
   const dismissal = /\bcancel\b/.test(prefix) ? 'Go back' : 'Cancel';
   useLayoutEffect(() => dialog.current!.showModal(), []);
@@ -47,7 +50,7 @@ export function Confirm({ change, onAnswer }: Props) {
     <dialog ref={dialog} onClose={({ currentTarget }) => currentTarget.returnValue === 'yes' || onAnswer(false)} aria-labelledby="question">
       <h2 id="question">{obstacle ? 'Run this in a shell' : question}</h2>
       {effect && <p class="sentence">{effect}</p>}
-      <CommandLine command={change} values={change.values} />
+      <CommandLine command={shown} values={change.values} />
       {obstacle && <p class="note warn">{obstacle}</p>}
       {!change.obstacle && (
         <section class="stack assessment" aria-label="Assessment" aria-live="polite" tabIndex={0}>

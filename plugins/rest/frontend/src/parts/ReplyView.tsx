@@ -1,8 +1,8 @@
 import { useContext, useMemo } from 'preact/hooks';
 import type { Reply } from '../api';
 import { DownContext, namesDown } from '../clusterState';
-import { withoutColors } from '../format';
-import { parseExactly, tablesOf, type ReplyTable } from '../replyTables';
+import { bytes, withoutColors } from '../format';
+import { columnsOf, isSize, parseExactly, tablesOf, type ReplyTable, type Row } from '../replyTables';
 import { DownMark } from './Health';
 import { LongList } from './LongList';
 
@@ -17,11 +17,13 @@ const MAX_WRAPPED_LINES = 200;
 const textOf = (value: unknown) => (typeof value === 'string' ? value : JSON.stringify(value) ?? '');
 const shortened = (text: string) => (text.length > MAX_CELL_LENGTH ? `${text.slice(0, MAX_CELL_LENGTH)}…` : text);
 
-function Table({ title, rows }: ReplyTable) {
-  const all = useMemo(() => [...new Set(rows.flatMap(Object.keys))], [rows]);
+function Table({ prefix, title, rows }: ReplyTable & { prefix: string }) {
+  const all = useMemo(() => columnsOf(rows), [rows]);
   const heads = all.slice(0, MOST_COLUMNS);
+  const sizes = new Set(heads.filter((head) => isSize(prefix, head)));
+  const cellOf = (row: Row, head: string) => (sizes.has(head) && typeof row[head] === 'number' ? bytes(row[head]) : textOf(row[head]));
   const lengths = useMemo(
-    () => heads.map((head) => rows.reduce((longest, row) => Math.max(longest, textOf(row[head]).length), head.length)), [rows]);
+    () => heads.map((head) => rows.reduce((longest, row) => Math.max(longest, cellOf(row, head).length), head.length)), [rows]);
   const down = useContext(DownContext);
   const paddings = heads.map((head) => (down.osds.size > 0 && rows.some((row) => namesDown(down, row[head], head)) ? 72 : 8));
   const widths = lengths.map((length, index) => `${8.5 * Math.min(MAX_COLUMN_WIDTH, length) + paddings[index]}px`);
@@ -31,8 +33,8 @@ function Table({ title, rows }: ReplyTable) {
       <LongList label={title || 'Output'} heads={heads} items={rows} rowHeight={30} row={(row, index) => (
         <div key={index} class="row" role="row">
           {heads.map((head) => {
-            const text = shortened(textOf(row[head]));
-            return <span role="cell" title={text}>{text}<DownMark cell={row[head]} columnKey={head} /></span>;
+            const [text, exact] = [cellOf(row, head), textOf(row[head])].map(shortened);
+            return <span role="cell" title={exact}>{text}<DownMark cell={row[head]} columnKey={head} /></span>;
           })}
         </div>
       )} />
@@ -42,11 +44,11 @@ function Table({ title, rows }: ReplyTable) {
   );
 }
 
-function Tables({ json }: { json: string }) {
+function Tables({ prefix, json }: { prefix: string; json: string }) {
   const tables = useMemo(() => tablesOf(parseExactly(json)), [json]);
   return tables.length === 0
     ? <p class="faint">The reply is empty.</p>
-    : <div class="findings">{tables.map((table) => <Table key={table.title} {...table} />)}</div>;
+    : <div class="findings">{tables.map((table) => <Table key={table.title} prefix={prefix} {...table} />)}</div>;
 }
 
 /** From the text, for JSON.parse rounds Ceph's numbers of 64 bits. */
@@ -76,12 +78,12 @@ function Text({ lines }: { lines: string[] }) {
   );
 }
 
-export function ReplyView({ reply: { output, stdout, stderr }, view }: { reply: Reply; view: View }) {
+export function ReplyView({ prefix, reply: { output, stdout, stderr }, view }: { prefix: string; reply: Reply; view: View }) {
   const lines = useMemo(() => (output && view === 'JSON' ? indented(stdout) : withoutColors(stdout)).trimEnd().split('\n'), [stdout, view]);
   return (
     <section class="card">
       {(stderr || !stdout) && <p role="status">{withoutColors(stderr) || 'Done.'}</p>}
-      {output && view === 'Table' ? <Tables json={stdout} /> : stdout && <Text lines={lines} />}
+      {output && view === 'Table' ? <Tables prefix={prefix} json={stdout} /> : stdout && <Text lines={lines} />}
     </section>
   );
 }
