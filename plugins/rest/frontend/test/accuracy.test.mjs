@@ -317,6 +317,7 @@ test('with a host down, the first screen names it, and says that no I/O is block
 });
 
 test('with OSDs down, the tiles and the chart of Rebalance have the same fullest OSD', async () => {
+  await untilCeph('rebalance usage -f json', /"afterwards": ?null/); // The module caches its last result for a short time.
   await go(page, 'pages/rebalance');
   await see(section(page, 'OSD usage'), '3 down');
   for (const time of ['now', 'afterwards']) {
