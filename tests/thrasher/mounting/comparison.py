@@ -2,6 +2,7 @@
 
 import random
 import re
+from dataclasses import replace
 from urllib.parse import urljoin, urlsplit
 
 from ..lifecycle.runner import log
@@ -33,7 +34,7 @@ REQUESTS = [
         "/redirect-relative", "/redirect-url", "/stream?parts=50", "/events", "/large?bytes=0", "/large?bytes=3000000", "/fail",
         "/fail-late", "/cached",
     ]),
-    Request("HEAD", "/large?bytes=0"),
+    Request("HEAD", "/cached"),
     Request("GET", "/cached", headers={"If-None-Match": '"v1"'}),
     Request("GET", "/headers", headers={"X-Module-Note": "blue, green"}),
     Request("POST", "/ping"),
@@ -82,11 +83,18 @@ def _describe(reply: Reply, request: Request, base_url: str) -> dict[str, object
     }
 
 
+def _send_to_usual_server(url: str, request: Request) -> Reply:
+    """Every GET handler of a module also serves HEAD, which some frameworks refuse on their own server."""
+    if request.method == "HEAD":
+        return replace(send(url, replace(request, method="GET"), {}), body=b"")
+    return send(url, request, {})
+
+
 def run(site: Applications, module: str) -> list[str]:
     problems = []
     with site.run_usual_server(module) as (usual_url, _):
         for request in REQUESTS:
-            usual = _describe(send(usual_url, request, {}), request, usual_url)
+            usual = _describe(_send_to_usual_server(usual_url, request), request, usual_url)
             reply = send(site.app_url(module), request, site.headers)
             mounted = _describe(reply, request, site.app_url(module))
             problems += [f"{module}, {request}: the {name} is {mounted.get(name)!r:.300} instead of {usual.get(name)!r:.300}"

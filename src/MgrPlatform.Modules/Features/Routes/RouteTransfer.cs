@@ -111,7 +111,14 @@ internal sealed class RouteTransfer
 
             check?.Invoke(part);
         };
-        await (_run is null ? pipe.Ended : AbortWithRunAsync(_run, pipe, isEventStream));
+        if (_run is null)
+        {
+            await pipe.Ended;
+        }
+        else
+        {
+            await AbortWithRunAsync(_run, pipe, isEventStream);
+        }
     }
 
     /// <summary>An event stream never finishes, so it gets no time for that. Its client reconnects.</summary>
