@@ -113,5 +113,5 @@ def faults(context: Context, unpack: Step) -> list[Step]:
         replace(step('ports/manager', ['dotnet', 'node'], 'reloads', '--count', 3), uses=Uses.MACHINE),
         replace(step('ports/sidecar', ['dotnet', 'node'], 'reloads', '--host', 'sidecar', '--count', 3), uses=Uses.MACHINE),
         replace(step('streams', ['dotnet', 'node', 'curl'], *streams), uses=Uses.MACHINE, minutes=45),
-        replace(step('applications', ['dotnet', 'node', 'python-frameworks'], 'applications'), uses=Uses.MACHINE, minutes=30),
+        replace(step('applications', ['dotnet', 'node', 'curl', 'python-frameworks'], 'applications'), uses=Uses.MACHINE, minutes=30),
     ]

@@ -8,7 +8,7 @@ from .. import program
 from ..lifecycle import session
 from ..lifecycle.hosts import Hosts
 from ..waiting import Failure
-from . import comparison, keys, reloads
+from . import comparison, documents, keys, reloads
 from .site import FRAMEWORKS, Applications
 
 
@@ -17,7 +17,7 @@ def _run(hosts: Hosts, arguments: argparse.Namespace) -> None:
     with tempfile.TemporaryDirectory(prefix="applications-") as folder:
         site = Applications(hosts, Path(folder), arguments.frameworks)
         for module in site.modules:
-            problems += comparison.run(site, module) + keys.run(site, module)
+            problems += comparison.run(site, module) + keys.run(site, module) + documents.run(site, module)
             problems += reloads.run(site, module, arguments.reloads) if arguments.reloads else []
     if problems:
         raise Failure("\n".join(problems))
