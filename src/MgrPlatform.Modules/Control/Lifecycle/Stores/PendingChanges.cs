@@ -24,7 +24,7 @@ internal sealed partial class PendingChanges(
     public string? FindProblem(string module, PendingChange change) =>
         LastAttempt(module) is { Problem.IsCompletedSuccessfully: true } done && done.Change == change.Id ? done.Problem.Result : null;
 
-    /// <summary>The errno that belongs to the problem of the module's last attempt.</summary>
+    /// <summary>The errno of the module's last failed attempt. A retry may have begun before the caller reads it.</summary>
     public int ErrnoOf(string module) => _errnos.GetValueOrDefault(module, Errno.InputOutput);
 
     public bool IsBusy(string module) => LastAttempt(module) is { Problem.IsCompleted: false };
@@ -80,12 +80,12 @@ internal sealed partial class PendingChanges(
         var what = change.Data is null ? "its options could not be changed" : "its stored data could not be replaced";
         try
         {
-            _errnos.TryRemove(module, out _);
             await MakeAsync(module, change, signals.Stopping);
             return null;
         }
         catch (OperationCanceledException) when (signals.Stopping.IsCancellationRequested)
         {
+            _errnos.TryRemove(module, out _);
             return $"{what}, because the manager is stopping";
         }
         catch (Exception error) when (error is CommandException or ModuleCallException or InvalidDataException)
