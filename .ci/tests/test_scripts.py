@@ -16,7 +16,8 @@ RECORDERS = [
     'tests/assets/configuration/record.sh',
     'tests/assets/stores/record-ceph-mon.sh',
 ]
-TEST = re.compile(r'tests/MgrPlatform\.[^/]*Test[^/]*/.*\.cs|(plugins|plugin-sdk)/.*/tests/.*\.py|\.ci/releases/.*\.py')
+TEST = re.compile(r'tests/MgrPlatform\.[^/]*Test[^/]*/.*\.cs|(plugins|plugin-sdk)/.*/tests/.*\.py|\.ci/releases/.*\.py'
+                  r'|tests/thrasher/mounting/.*\.py')
 SCRIPT = re.compile(r'tests/assets/(.*\.sh|[^/]+/[^/]+\.py)')
 COMMENT = re.compile(r'(^|\s)(#|///?) .*|\A(#!.*\n)?"""(?s:.*?)"""', re.MULTILINE)
 
@@ -27,6 +28,11 @@ def names(caller: PurePath, code: str, script: PurePath) -> bool:
     if script.parent == caller.parent:
         pattern = rf'(?<![\w-]){re.escape(script.name)}\b|^(from|import) .*\b{re.escape(script.stem)}\b'
         return bool(re.search(pattern, code, re.MULTILINE))
+    if script.parent == caller.parent.parent and f'/../{script.name}' in code:
+        return True
+    # A step may run all tests of a folder.
+    if script.name.startswith('test_') and code.endswith(f'.ci/suite python {script.parent}'):
+        return True
     if script.parent.name == 'cases':
         return script.parent.parent == caller.parent and '/cases"' in code
     # A test may add the folder to sys.path.

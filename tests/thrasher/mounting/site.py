@@ -40,9 +40,10 @@ class Applications(Site):
         def responds() -> bool:
             return send(url, Request("GET", "/ping"), {}).status == 200
 
+        folder = self.folder / module
         log_path = self.hosts.cluster.folder / f"{module}-server.log"
         with log_path.open("w") as log, subprocess.Popen(
-                ["./serve.sh", str(port)], cwd=self.folder / module, stdout=log, stderr=subprocess.STDOUT) as server:
+                [folder / "serve.sh", str(port)], cwd=folder, stdout=log, stderr=subprocess.STDOUT) as server:
             try:
                 if not poll(responds, TIMEOUT, interval=0.1):
                     raise Failure(f"the usual server of {module} does not respond; see {log_path.name}")
