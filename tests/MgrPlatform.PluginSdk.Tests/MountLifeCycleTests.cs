@@ -55,11 +55,12 @@ public sealed class MountLifeCycleTests
     {
         await using var host = await FakeModuleHost.StartAsync<Service>();
         var waiting = host.TextAsync("/");
+        var started = host.CallAsync("await_mounts", [], Token);
 
         await host.Module.Starting.Task.WaitAsync(Limit, Token);
-        Assert.False(waiting.IsCompleted);
+        Assert.False(waiting.IsCompleted || started.IsCompleted);
         host.Module.MayStart.SetResult();
-        await waiting;
+        await Task.WhenAll(waiting, started);
         await host.StopAsync();
 
         Assert.Equal(["created", "started", "request", "stopped", "module stopped"], host.Module.Events);

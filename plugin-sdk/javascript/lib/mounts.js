@@ -1,8 +1,8 @@
 'use strict';
 
-// The applications that a module mounts: their declarations, their start, and the requests that wait for it.
+// The applications that a module mounts: their declarations, their start and their requests.
 
-const { RpcError, StreamError } = require('./errors.js');
+const { RpcError } = require('./errors.js');
 const { unknownProperties } = require('./properties.js');
 const { declareBodyLimit, responseOfError } = require('./routes.js');
 
@@ -31,8 +31,6 @@ class Mount {
   #application;
   /** @type {string | undefined} Why the application will not start. */
   #obstacle;
-  /** @type {Set<() => void>} */
-  #waiting = new Set();
 
   /** @param {string} path @param {any} declared @param {any} target The module, which a factory has as `this`. */
   constructor(path, declared, target) {
@@ -70,32 +68,22 @@ class Mount {
       }
       const { adapt } = this.#kind === 'listener' ? require('./mounts/listener.js') : require('./mounts/fetch.js');
       this.#application = adapt(application, mgr);
-      this.#waiting.forEach((wake) => wake());
     } catch (error) {
       this.refuse('it has failed to start');
       throw error;
     }
   }
 
-  /** Fails the requests that wait for the application, and all later ones. @param {string} reason */
+  /** Fails all later requests. @param {string} reason */
   refuse(reason) {
     this.#obstacle ??= reason;
-    this.#waiting.forEach((wake) => wake());
   }
 
   /** @type {Responder} */
   respond = async (sent, mgr, signal) => {
-    if (this.#application === undefined && this.#obstacle === undefined) {
-      await this.#waitForStart(signal);
-    }
-    if (this.#obstacle !== undefined) {
-      throw new RpcError(-32000, `the application of ${this.#name} is not available: ${this.#obstacle}`, { errno: EAGAIN });
-    }
-    if (this.#application === undefined) {
-      mgr.log.warning('%s: a request was cancelled while it waited for "%s" to return the application', this.#name, this.#kind);
-    }
-    if (this.#application === undefined || signal.aborted) {
-      return responseOfError(new StreamError('the request was cancelled'));
+    if (this.#obstacle !== undefined || this.#application === undefined) {
+      const reason = this.#obstacle ?? 'it has not started';
+      throw new RpcError(-32000, `the application of ${this.#name} is not available: ${reason}`, { errno: EAGAIN });
     }
     try {
       return await this.#application(sent, mgr, signal);
@@ -103,19 +91,6 @@ class Mount {
       return responseOfError(error);
     }
   };
-
-  /** @param {AbortSignal} signal */
-  async #waitForStart(signal) {
-    /** @type {PromiseWithResolvers<void>} */
-    const { promise, resolve } = Promise.withResolvers();
-    const wake = () => resolve();
-    this.#waiting.add(wake);
-    signal.addEventListener('abort', wake);
-    if (!signal.aborted) {
-      await promise;
-    }
-    this.#waiting.delete(wake);
-  }
 }
 
 /** @param {Record<string, unknown>} mounts @param {object} target @returns {Map<string, Mount>} By path. */

@@ -87,6 +87,7 @@ class Runner {
       case 'migrate_store': return this.#migrateStore(params);
       case 'import_state': return this.#importState(params);
       case 'start': return this.#start();
+      case 'await_mounts': return this.#awaitMounts();
       case 'command': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#command(params, signal)));
       // Also a cancelled run gets a response, so that the host knows when it has ended.
       case 'schedule': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#schedule(params, signal)).then(() => ({})));
@@ -262,6 +263,11 @@ class Runner {
       this.#mounts.forEach((mount) => mount.refuse('this manager is a standby'));
     }
     return {};
+  }
+
+  async #awaitMounts() {
+    await this.#mounting;
+    return this.#faulted ? new Promise(() => {}) : {}; // After a failure, the host ends the run.
   }
 
   async #startMount(mount) {

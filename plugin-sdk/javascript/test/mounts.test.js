@@ -52,6 +52,7 @@ async function readStream(host, stream) {
 
 test('Requests to mounted applications', async (t) => {
   const host = await FakeHost.running(t, { 'index.mjs': MODULE });
+  await host.request('await_mounts', {});
   const call = (signature, code, { headers, ...more } = {}) =>
     request(host, signature, { headers: { 'x-code': encodeURIComponent(code), ...headers }, ...more });
   const listener = (code, more) => call('POST /listener', code, more);
@@ -303,7 +304,7 @@ async function faultOf(host) {
   return host.notifications.find(({ method }) => method === 'serve_ended').params.error;
 }
 
-test('A factory runs after the start, and requests wait for it', async (t) => {
+test('A factory runs after the start, and the host learns when it has returned', async (t) => {
   const host = await FakeHost.start(t, moduleWith(SLOW_START));
   const [{ valid_properties: valid, ...declared }] = (await host.initialize()).mounts;
   assert.deepEqual(declared, {
@@ -311,36 +312,30 @@ test('A factory runs after the start, and requests wait for it', async (t) => {
     unknown_properties: { perm: 'r' },
   });
   assert.ok(valid.includes('readPerm'));
-  const waiting = request(host, 'GET /app');
-  const cancelled = request(host, 'GET /app');
-  cancelled.catch(() => {});
-  await host.request('ping', {});
-  host.notify('cancel', { id: cancelled.id });
-  await host.until(() => host.logs.length > 0);
-  assert.deepEqual(messages(host), ['mount "/app": a request was cancelled while it waited for "listener" to return the application']);
 
   await host.request('start', {});
+  const started = host.request('await_mounts', {});
+  await assert.rejects(request(host, 'GET /app'), isUnavailable(/not started/));
   await open(host);
-  assert.equal((await waiting).body, 'up');
+  await started;
+  assert.equal((await request(host, 'GET /app')).body, 'up');
 
   assert.equal((await request(host, 'GET /app', { path: '/late' })).body, 'up');
   assert.equal((await faultOf(host)).message, 'late', 'an uncaught exception after the response is a failure of the module');
 });
 
-test('A factory that throws restarts the module, and waiting requests can be retried', async (t) => {
+test('A factory that throws restarts the module', async (t) => {
   const host = await FakeHost.running(t, moduleWith(SLOW_START));
-  const refused = assert.rejects(request(host, 'GET /app'), isUnavailable(/failed to start/));
   await open(host, 'no database');
-  await refused;
   assert.match((await faultOf(host)).traceback, /no database/);
+  await assert.rejects(request(host, 'GET /app'), isUnavailable(/failed to start/));
 });
 
-test("A shutdown refuses waiting requests, and the module's own shutdown follows the factory", async (t) => {
+test("The module's own shutdown follows the factory", async (t) => {
   const host = await FakeHost.running(t, moduleWith(SLOW_START));
   await host.until(() => host.logs.length > 0);
-  const refused = assert.rejects(request(host, 'GET /app'), isUnavailable(/shutting down/));
   const stopped = host.request('shutdown', {});
-  await Promise.all([refused, open(host), stopped]);
+  await Promise.all([open(host), stopped]);
   assert.deepEqual(messages(host), ['factory', 'created', 'shutdown']);
 });
 

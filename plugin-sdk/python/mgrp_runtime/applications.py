@@ -1,4 +1,4 @@
-"""Starts and stops a module's mounted applications, and holds their requests until they are up."""
+"""Starts and stops a module's mounted applications, and passes their requests to them."""
 
 from __future__ import annotations
 
@@ -19,8 +19,6 @@ if TYPE_CHECKING:
     from .asgi import AsgiServer
     from .wsgi import WsgiServer
 
-_SLOW_START_SECONDS = 10.0
-_WATCH_SECONDS = 0.1
 _STOPPING = "the module is shutting down"
 
 log = logging.getLogger("mgrp")
@@ -38,6 +36,14 @@ class Applications:
     def start(self, failed: Callable[[BaseException], None]) -> None:
         for application in self._mounts.values():
             application.start(failed)
+
+    def call_when_started(self, callback: Callable[[], object]) -> None:
+        """It is never called if an application fails to start, because the host then ends the run."""
+        def wait() -> None:
+            if all(application.wait_for_start() for application in self._mounts.values()):
+                callback()
+
+        threading.Thread(target=wait, name="mgr.mount", daemon=True).start()
 
     def handle(self, number: int, params: dict[str, Any]) -> None:
         """On the thread that reads the connection."""
@@ -86,25 +92,20 @@ class _Application:
         self._server: AsgiServer | WsgiServer | None = None
         self._is_stopped = False
         self._refusal: str | None = None
-        self._waiting: list[MountedRequest] | None = []  # None once the application is up, has failed or stops.
-        self._settled = threading.Event()
-        self._watcher: threading.Thread | None = None
+        self._settled = threading.Event()  # The application is up, has failed or stops.
 
     def start(self, failed: Callable[[BaseException], None]) -> None:
         if self._thread is None:
             self._thread = threading.Thread(target=self._run, args=(failed,), name="mgr.mount", daemon=True)
             self._thread.start()
-            with self._lock:
-                self._watch()
+
+    def wait_for_start(self) -> bool:
+        self._settled.wait()
+        return self._refusal is None
 
     def handle(self, request: MountedRequest) -> None:
-        with self._lock:
-            if self._waiting is not None:
-                self._waiting.append(request)
-                self._watch()
-                return
-        if self._refusal is not None:
-            request.refuse(self._refusal)
+        if self._refusal is not None or not self._settled.is_set():
+            request.refuse(self._refusal or "the application at %s has not started" % self._path)
             return
         assert self._server is not None
         try:
@@ -114,7 +115,7 @@ class _Application:
 
     def refuse_requests(self, reason: str) -> None:
         self._refusal = reason
-        self._release()
+        self._settled.set()
 
     def stop(self) -> None:
         self.refuse_requests(_STOPPING)
@@ -138,7 +139,7 @@ class _Application:
                 if self._is_stopped:
                     return
                 self._server = server
-            server.run(self._release)
+            server.run(self._settled.set)
         except BaseException as error:
             if self._is_stopped:
                 log.error("the application at %s failed while it stopped:\n%s", self._path, trimmed_traceback(error).rstrip())
@@ -152,34 +153,6 @@ class _Application:
             return AsgiServer(application, self._module, self._path)
         from .wsgi import WsgiServer
         return WsgiServer(application, self._module)
-
-    def _release(self) -> None:
-        with self._lock:
-            waiting, self._waiting = self._waiting, None
-        self._settled.set()
-        for request in waiting or ():
-            self.handle(request)
-
-    def _watch(self) -> None:
-        if self._watcher is None and self._waiting is not None:
-            self._watcher = threading.Thread(target=self._watch_start, name="mgr.mount", daemon=True)
-            self._watcher.start()
-
-    def _watch_start(self) -> None:
-        """The host would take a request that waits beyond its deadline for a hung handler, and restart the module."""
-        warn_at = time.monotonic() + _SLOW_START_SECONDS
-        while not self._settled.wait(_WATCH_SECONDS):
-            with self._lock:
-                waiting = self._waiting or []
-                late = [request for request in waiting if request.call.is_cancelled or request.call.handler.has_expired()]
-                waiting[:] = [request for request in waiting if request not in late]
-            for request in late:
-                request.refuse("the application at %s is still starting" % self._path)
-            if self._thread is None:
-                warn_at = time.monotonic() + _SLOW_START_SECONDS
-            elif time.monotonic() > warn_at:
-                log.warning("the application at %s has not started after %g s, and its requests wait", self._path, _SLOW_START_SECONDS)
-                warn_at = float("inf")
 
 
 def _is_asgi(application: Any, method: str) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import types
 from typing import Any, Callable, Sequence, TypeVar
 
 from .handlers import Handler, description
@@ -36,6 +37,8 @@ def mount(path: str, *, read_perm: str | None = None, write_perm: str | None = N
                 "body_headers": [body_headers] if isinstance(body_headers, str) else list(body_headers) or None}
 
     def decorate(function: _F) -> _F:
+        if not isinstance(function, types.FunctionType):  # It would be ignored.
+            raise TypeError("@mount(%r) must decorate a method that returns the application, not the application itself" % path)
         given = {name: value for name, value in optional.items() if value is not None}
         _Mount(path, {"path": path, "desc": description(function), **given}).mark(function)
         return function

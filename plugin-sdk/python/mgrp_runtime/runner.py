@@ -84,6 +84,7 @@ class Runner:
             "migrate_store": self._on_migrate_store,
             "import_state": self._on_import_state,
             "start": self._on_start,
+            "await_mounts": self._on_await_mounts,
             "shutdown": self._on_shutdown,
         }
 
@@ -332,6 +333,12 @@ class Runner:
         if self._applications is not None:
             self._applications.start(self._on_serve_ended)
         self.connection.answer(number, b"{}")
+
+    def _on_await_mounts(self, number: int, params: "Any") -> None:
+        if self._applications is None:
+            self.connection.answer(number, b"{}")
+        else:
+            self._applications.call_when_started(lambda: self.connection.answer(number, b"{}"))
 
     def _on_serve_ended(self, e: "Optional[BaseException]") -> None:
         try:

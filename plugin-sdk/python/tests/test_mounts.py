@@ -107,9 +107,14 @@ class MountCase(unittest.TestCase):
         self.addCleanup(self.runner.close)
         return self.runner.initialize(**changes)
 
-    def start(self, code=""):
+    def begin_start(self, code=""):
         self.load(code)
         self.runner.call("start")
+        return self.runner.begin("await_mounts")
+
+    def start(self, code=""):
+        number = self.begin_start(code)
+        self.runner.wait_answer(number)
 
     def begin(self, method="GET", path="/", query="", headers=None, **more):
         url = {"scheme": "https", "base": BASE, "path": path, "query": query}
@@ -165,6 +170,10 @@ class Declaration(MountCase):
         with self.assertRaisesRegex(CallFailed, r'needs a path, as in @mount\("/app"\)'):
             self.load("@mount\ndef create(): pass")
 
+    def test_an_application_in_place_of_a_method_fails_the_load(self):
+        with self.assertRaisesRegex(CallFailed, "must decorate a method that returns the application"):
+            self.load("mount('/other')(type('Application', (), {'__call__': print})())")
+
     def test_nothing_is_created_before_the_start_or_on_a_standby(self):
         self.load()
         self.assertEqual(["shutdown."], self.stop())
@@ -176,7 +185,7 @@ class Declaration(MountCase):
         for value, message in [("None", "create must return an ASGI or WSGI application, not NoneType"),
                                ("lambda *arguments: 0", "do not show whether"), ("lambda scope: 0", "do not show whether")]:
             with self.subTest(value):
-                self.start("def create(): return " + value)
+                self.begin_start("def create(): return " + value)
                 self.assertIn(message, self.serve_error()["message"])
         wrappers = '''
 class Middleware:
@@ -201,16 +210,14 @@ async def http(scope, receive, send):
     await send(body(scope["state"]["pool"].encode()))
 '''
 
-    def test_requests_wait_for_the_start_and_the_lifespan(self):
-        self.load(self.SLOW_START)
-        early = self.begin()
-        self.runner.call("start")
+    def test_the_start_includes_the_lifespan(self):
+        started = self.begin_start(self.SLOW_START)
         self.runner.log_line("created.")
-        late = self.begin()
-        self.assertEqual(-errno.EAGAIN, self.failure(self.begin(deadline_ms=1)).data["errno"])
-        self.assertFalse(self.runner.answered(early) or self.runner.answered(late))
+        self.assertEqual(-errno.EAGAIN, self.failure(self.begin()).data["errno"])
+        self.assertFalse(self.runner.answered(started))
         self.runner.command("go")
-        self.assertEqual([b"open", b"open"], [self.runner.wait_route(number)["body"] for number in (early, late)])
+        self.runner.wait_answer(started)
+        self.assertEqual(b"open", self.request()["body"])
 
     def test_a_failed_start_is_reported_like_one_of_serve_and_refuses_requests(self):
         fail = "async def lifespan(_, get, send):\n await get()\n await send({'type': 'lifespan.startup.failed', 'message': 'no db'})"
@@ -218,14 +225,14 @@ async def http(scope, receive, send):
                               (fail + "\n await get()", "RuntimeError: the application at /app has failed: no db"),
                               (fail + "\n raise OSError('refused')", "OSError: refused")]:
             with self.subTest(message):
-                self.load(code)
-                waiting = self.begin()
-                self.runner.call("start")
+                started = self.begin_start(code)
                 self.assertEqual(message, self.serve_error()["message"])
-                self.assertEqual([{"errno": -errno.EAGAIN}] * 2, [self.failure(number).data for number in (waiting, self.begin())])
+                self.assertEqual({"errno": -errno.EAGAIN}, self.failure(self.begin()).data)
+                self.assertFalse(self.runner.answered(started))
 
     def test_a_lifespan_that_fails_later_is_reported_too(self):
-        self.start("async def lifespan(_, receive, send):\n await receive()\n await send({'type': 'lifespan.startup.complete'})\n 1 / 0")
+        code = "async def lifespan(_, receive, send):\n await receive()\n await send({'type': 'lifespan.startup.complete'})\n 1 / 0"
+        self.begin_start(code)
         self.assertIn("ZeroDivisionError", self.serve_error()["traceback"])
 
     def test_an_application_may_decline_the_lifespan(self):
@@ -262,12 +269,6 @@ async def http(scope, receive, send):
 ''')
         self.request()
         self.assertRegex("\n".join(self.stop(600)), r"\Acreated.\n.*while 1 requests.*\n.*/app has not stopped in time.*\nshutdown.")
-
-    def test_a_shutdown_refuses_the_requests_that_wait(self):
-        self.load()
-        waiting = self.begin()
-        self.stop()
-        self.assertEqual(-errno.EAGAIN, self.failure(waiting).data["errno"])
 
 
 class Asgi(MountCase):

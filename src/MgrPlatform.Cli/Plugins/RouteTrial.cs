@@ -23,7 +23,7 @@ internal static class RouteTrial
             await ReadBeginningAsync(response, cancellationToken);
             return response.Status < firstError
                 ? CommandResult.Done
-                : CommandResult.Failure(Errno.InputOutput, $"HTTP status {response.Status}");
+                : CommandResult.Failure(Errno.InputOutput, $"HTTP status {response.Status}{(route.Mount is null ? "" : $" for {path}")}");
         }
         catch (CommandException error)
         {

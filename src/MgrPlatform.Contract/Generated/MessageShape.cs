@@ -6,6 +6,7 @@ public sealed partial class MessageShape
 {
     private static readonly Dictionary<string, string[]> NamesByPath = new()
     {
+        ["await_mounts.result"] = [],
         ["begin_transaction.params"] = ["trigger", "schedule", "job", "session", "within"],
         ["call_route.params"] = ["module", "method", "path", "query", "headers", "body_base64", "caller", "key_kind", "may_write",
             "query_text", "origin", "audit_name", "within", "length"],

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Tests.Lifecycle;
 using MgrPlatform.Modules.Tests.Services;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
@@ -23,12 +24,15 @@ public sealed class MountTests : IAsyncLifetime
     private ModuleAgent _rest = null!;
     private ModuleAgent _shop = null!;
     private Action<FakeRunner.Call> _handler = static call => call.Reply($$"""{"json": {{call.Parameters}}}""");
+    private Action<FakeRunner.Call> _onStart = static call => call.Reply("{}");
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
         _host.Backend.Enable("shop");
         _rest = _host.Add("rest", new() { CallRoutes = true });
-        _shop = await _host.RunAsync("shop", Declarations, call => _handler(call));
+        _shop = await _host.RunAsync("shop", Declarations, call => (call.Method == "await_mounts" ? _onStart : _handler)(call));
     }
 
     public ValueTask DisposeAsync() => _host.DisposeAsync();
@@ -172,7 +176,7 @@ public sealed class MountTests : IAsyncLifetime
         var old = (FakeRunner)_shop.Current!.Runner;
         var first = CallAsync("GET", "/app/x");
         _handler = static call => call.Reply("{}");
-        Assert.Null(await _shop.ReloadAsync(TestContext.Current.CancellationToken));
+        Assert.Null(await _shop.ReloadAsync(Token));
 
         var second = CallAsync("GET", "/app/x");
 
@@ -181,6 +185,34 @@ public sealed class MountTests : IAsyncLifetime
         await first;
         old.Kill("it has exited");
         Assert.Equal(200, (int)(await second)["status"]!);
+    }
+
+    [Fact]
+    public async Task While_an_application_starts_its_requests_wait_and_other_routes_work()
+    {
+        var starting = await ReloadUntilStartAsync();
+
+        var waiting = CallAsync("GET", "/app/x");
+        await CallAsync("GET", "/app/own");
+
+        Assert.Equal((1, RunPhase.Starting), (_shop.Gate.Held, _shop.Current!.Phase));
+        starting.Reply("{}");
+        Assert.Equal(200, (int)(await waiting)["status"]!);
+    }
+
+    [Fact]
+    public async Task An_application_that_does_not_start_in_time_fails_its_module_and_gets_no_request()
+    {
+        await ReloadUntilStartAsync();
+        var runner = (FakeRunner)_shop.Current!.Runner;
+        var waiting = Assert.ThrowsAsync<ModuleCallException>(() => CallAsync("POST", "/app/x"));
+
+        _host.Time.Advance(TimeSpan.FromSeconds(30));
+
+        var error = await waiting;
+        Assert.Equal(-Errno.TryAgain, error.Errno);
+        Assert.Contains("its mounted application did not start within 30 s", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(runner.Calls, static call => call.Method == "route");
     }
 
     [Fact]
@@ -211,6 +243,17 @@ public sealed class MountTests : IAsyncLifetime
 
     private static string Plain(JsonNode? json) =>
         json!.ToJsonString(new() { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+
+    /// <returns>The new run's request <c>await_mounts</c>.</returns>
+    private async Task<FakeRunner.Call> ReloadUntilStartAsync()
+    {
+        TaskCompletionSource<FakeRunner.Call> starting = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _onStart = call => starting.TrySetResult(call);
+        var old = (FakeRunner)_shop.Current!.Runner;
+        Assert.Null(await _shop.ReloadAsync(Token));
+        old.Kill("it has exited");
+        return await starting.Task.WaitAsync(TimeSpan.FromMinutes(1), Token);
+    }
 
     private Task<JsonNode> CallAsync(
         string method, string url, string kind = "full", byte[]? body = null, (string Name, string Value)? header = null)

@@ -111,6 +111,7 @@ public sealed class ModuleInstance : IAsyncDisposable
                     await Loaded().HandleRouteAsync(parameters, bodies, cancellationToken).ConfigureAwait(false), bodies.Response),
                 "notify" => await NotifyAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "remote" => await RemoteAsync(parameters, cancellationToken).ConfigureAwait(false),
+                "await_mounts" => await Loaded().Mounts.WaitForStartAsync(cancellationToken).ConfigureAwait(false),
                 "describe_routes" => Loaded().DescribeRoutes(),
                 "ping" => [],
                 "shutdown" => await ShutdownAsync(parameters, cancellationToken).ConfigureAwait(false),

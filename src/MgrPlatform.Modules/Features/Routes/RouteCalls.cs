@@ -92,7 +92,7 @@ internal sealed class RouteCalls(
     {
         RouteReply? reply = null;
         RouteDeclaration? route = null;
-        while (await agent.Gate.CallAsync(OnlyReads, SendAsync, Refuse, cancellationToken) is null)
+        while (await agent.Gate.CallAsync(OnlyReads, IsForApplication, SendAsync, Refuse, cancellationToken) is null)
         {
             // Outside CallGate, because a slow client must not delay a reload.
             var limit = (int)Math.Min(MessageBody.MaxWholeBytes, route!.MaxBodyBytes ?? long.MaxValue);
@@ -108,9 +108,15 @@ internal sealed class RouteCalls(
 
         return reply!;
 
-        // CallGate may repeat such a request, which it could not do with a stream. An application does not run before its run has opened.
-        bool OnlyReads(ModuleRun run) =>
-            request is { Method: "GET", Body.Pipe: null } && run.Declarations.All<RouteDeclaration>().All(static one => one.Mount is null);
+        // CallGate may repeat such a request, which it could not do with a stream.
+        bool OnlyReads(ModuleRun run) => request is { Method: "GET", Body.Pipe: null };
+
+        // It waits here and not in the runner, so that a start that fails never takes it along.
+        bool IsForApplication(ModuleRun run) => run.Declarations.HasMounts && Match(run).Route.Mount is not null;
+
+        // Matched against the run that handles it: an upgrade may have changed the route's permission.
+        RouteMatch Match(ModuleRun run) =>
+            RouteMatch.Find(agent.Name, run.Declarations.All<RouteDeclaration>(), request.Method, request.Path);
 
         RouteReply? Refuse()
         {
@@ -123,8 +129,7 @@ internal sealed class RouteCalls(
         {
             reply?.Body.Dispose(); // CallGate repeats the request, and nothing of that response has been sent.
 
-            // Matched against the run that handles it: an upgrade may have changed the route's permission.
-            var match = RouteMatch.Find(agent.Name, run.Declarations.All<RouteDeclaration>(), request.Method, request.Path);
+            var match = Match(run);
             Authorize(request, route = match.Route, guardWrite);
             var mounted = route.Mount is { } mount ? new MountedRequest(request, mount) : null;
             if (mounted?.RefuseMethodOverride() is { } overriding)

@@ -66,6 +66,7 @@ internal static class DeclarationReader
             ExportsState = Flag(json, "exports_state", "", false),
             ImportsState = Flag(json, "imports_state", "", false),
             MigratesStore = Flag(json, "migrates_store", "", false),
+            HasMounts = Objects(json, "mounts", MaximumCommands).Count > 0,
             ReadOnlyMethods = Texts(json, "read_only_methods", "", MaximumCommands),
             Json = [.. JsonMarshal.GetRawUtf8Value(json)],
             Items = items,

@@ -33,6 +33,9 @@ public sealed record ModuleDeclarations(
     /// <summary>It has a step that converts stored data of an earlier version.</summary>
     public bool MigratesStore { get; init; }
 
+    /// <summary>It mounts a web application, which is a part of its start.</summary>
+    public bool HasMounts { get; init; }
+
     /// <summary>The methods for other modules that change nothing.</summary>
     public ImmutableArray<string> ReadOnlyMethods { get; init; } = [];
 

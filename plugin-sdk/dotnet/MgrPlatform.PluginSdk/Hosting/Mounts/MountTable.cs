@@ -45,6 +45,13 @@ internal sealed class MountTable
     public void Start(Func<Func<Task>, Task> run, CancellationToken stopping) =>
         Ended = Task.WhenAll(_applications.Values.Select(application => run(() => application.RunAsync(stopping))));
 
+    /// <summary>Handles <c>await_mounts</c>. It keeps waiting if one fails to start, because the host then ends the run.</summary>
+    public async Task<JsonObject> WaitForStartAsync(CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(_applications.Values.Select(static one => one.Started)).WaitAsync(cancellationToken).ConfigureAwait(false);
+        return [];
+    }
+
     /// <summary>Fails the requests that wait for an application, because it will not start.</summary>
     public void Close()
     {

@@ -17,7 +17,11 @@ internal sealed class MountedApplication(MountOwner owner, MethodInfo factory)
 {
     // Null if the application did not start.
     private readonly TaskCompletionSource<MountServer?> _server = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _forced = new();
+
+    /// <summary>It never completes if the start fails.</summary>
+    public Task Started => _started.Task;
 
     private string Name => $"{factory.DeclaringType?.Name}.{factory.Name}";
 
@@ -107,6 +111,7 @@ internal sealed class MountedApplication(MountOwner owner, MethodInfo factory)
         }
 
         _server.TrySetResult(server);
+        _started.TrySetResult();
         using (var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, application.Lifetime.ApplicationStopping))
         {
             await Task.Delay(Timeout.Infinite, either.Token)

@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Control.Lifecycle.Runs;
 using MgrPlatform.PluginSdk;
 
@@ -22,10 +23,16 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
     /// <summary>Makes a call into the current run.</summary>
     /// <param name="onlyReads">Such a call need not wait for the run's predecessor, unless that has state which the run lacks.</param>
     /// <param name="whenUnavailable">There is no run, or it did not open in time; see <see cref="ModuleAgent.WhyUnavailable"/>.</param>
+    public Task<T> CallAsync<T>(
+        Func<ModuleRun, bool> onlyReads, Func<ModuleRun, Task<T>> call, Func<T> whenUnavailable, CancellationToken cancellationToken) =>
+        CallAsync(onlyReads, needsServing: null, call, whenUnavailable, cancellationToken);
+
+    /// <summary>The same for a call that may have to wait until the run has finished its start.</summary>
     public async Task<T> CallAsync<T>(
-        Func<ModuleRun, bool> onlyReads, Func<ModuleRun, Task<T>> call, Func<T> whenUnavailable, CancellationToken cancellationToken)
+        Func<ModuleRun, bool> onlyReads, Func<ModuleRun, bool>? needsServing, Func<ModuleRun, Task<T>> call, Func<T> whenUnavailable,
+        CancellationToken cancellationToken)
     {
-        while (await EnterAsync(onlyReads, cancellationToken) is { } run)
+        while (await EnterAsync(onlyReads, needsServing, cancellationToken) is { } run)
         {
             // A call that is declared as a read may still write. That write is refused if the run is replaced before it opens.
             bool MustRepeat() => run.Calls?.Changes.WasRefusedWithoutActing == true;
@@ -66,16 +73,18 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
             }
         }
 
-        return await EnterAsync(static _ => false, cancellationToken);
+        return await EnterAsync(static _ => false, needsServing: null, cancellationToken);
     }
 
-    private async ValueTask<ModuleRun?> EnterAsync(Func<ModuleRun, bool> onlyReads, CancellationToken cancellationToken)
+    private async ValueTask<ModuleRun?> EnterAsync(
+        Func<ModuleRun, bool> onlyReads, Func<ModuleRun, bool>? needsServing, CancellationToken cancellationToken)
     {
         var arrived = time.GetTimestamp();
         while (true)
         {
             var changed = Volatile.Read(ref _changed).Task;
-            if (agent.Current is { } run && (run.IsOpen || (onlyReads(run) && agent.Runs.Phases.CanReadEarly(run))) && run.TryEnter())
+            if (agent.Current is { } run && (run.IsOpen || (onlyReads(run) && agent.Runs.Phases.CanReadEarly(run)))
+                && (run.Phase == RunPhase.Serving || needsServing?.Invoke(run) != true) && run.TryEnter())
             {
                 return run;
             }

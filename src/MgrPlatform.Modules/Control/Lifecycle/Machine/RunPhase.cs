@@ -21,7 +21,7 @@ public enum RunPhase
     /// <summary>It gets the state that its predecessor had in memory.</summary>
     Importing,
 
-    /// <summary>It is <i>open</i> for all calls and notifications, and has been asked to start its <c>serve</c>.</summary>
+    /// <summary>It is <i>open</i> for all calls and notifications, and has been asked to start its <c>serve</c> and its mounts.</summary>
     Starting,
 
     /// <summary>Schedules and jobs can run too.</summary>

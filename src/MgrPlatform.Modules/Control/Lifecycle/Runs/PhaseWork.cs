@@ -45,6 +45,11 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
                     break;
                 case RunPhase.Starting:
                     await StartAsync(run);
+                    if (!await AwaitMountsAsync(run))
+                    {
+                        return;
+                    }
+
                     break;
                 case RunPhase.Draining or RunPhase.Dismissed:
                     await _shutdown.DrainAsync(run, order.Reason);
@@ -99,6 +104,36 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
     {
         run.Notifications.SetPaused(false);
         return run.Runner.Begin("start", static _ => { }).Reply;
+    }
+
+    /// <summary>Otherwise a module whose application hangs would count as serving, and pass the watch of its upgrade.</summary>
+    /// <returns>False if they have not started. The runner reports a failure itself, as it does for <c>serve</c>.</returns>
+    private async Task<bool> AwaitMountsAsync(ModuleRun run)
+    {
+        if (!run.Declarations.HasMounts || run.Calls!.IsStandbyRun)
+        {
+            return true;
+        }
+
+        var limit = run.IsDebugged ? Timeout.InfiniteTimeSpan : run.Limits.StartTimeout;
+        try
+        {
+            await run.Runner.Begin("await_mounts", static _ => { }).Reply.WaitAsync(limit, shared.Env.Time);
+            return true;
+        }
+        catch (TimeoutException)
+        {
+            if (run.Phase == RunPhase.Starting)
+            {
+                await run.LogStacksBeforeKillAsync("its mounted application did not start");
+                agent.Fault(
+                    run.Number,
+                    $"its mounted application did not start within {limit.TotalSeconds:0.#} s; "
+                        + "return the application instead of running its server, or raise limits.start_timeout_s");
+            }
+
+            return false;
+        }
     }
 
     private bool HasCurrentData(ModuleRun run) =>
