@@ -91,6 +91,7 @@ public sealed class ProgressTests
         Assert.Equal(PlanSummary.Of(view.Model, plan.Space, plan.Bytes), page.Summary);
         Assert.Equal((plan.Bytes, started.Sum(static move => move.Bytes)), (page.Summary.ToMove, page.Summary.Moving));
         Assert.Equal(plan.Space.Single().After!.Fullest, page.Summary.FullestAfterwards);
-        Assert.True(page.Osds.Max(static osd => osd.After) > page.Summary.FullestAfterwards);
+        Assert.Equal(page.Summary.FullestAfterwards!.Value, page.Osds.Max(static osd => osd.After)!.Value, precision: 3);
+        Assert.Single(page.Osds, static osd => osd.After is null);
     }
 }
