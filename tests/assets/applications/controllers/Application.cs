@@ -61,6 +61,7 @@ public sealed class BodiesController : ControllerBase
     }
 
     [HttpPost("fields")]
+    [Consumes("application/x-www-form-urlencoded")]
     public Dictionary<string, string?[]> Fields(IFormCollection form) =>
         form.ToDictionary(field => field.Key, field => field.Value.ToArray());
 
