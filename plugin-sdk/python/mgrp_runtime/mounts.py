@@ -13,6 +13,11 @@ _F = TypeVar("_F", bound=Callable[..., Any])
 class _Mount(Handler):
     kind = "mount"
 
+    def mark(self, function: Any) -> None:
+        if not isinstance(function, types.FunctionType):  # It would be ignored.
+            raise TypeError("@mount(%r) must decorate a method that returns the application, not the application itself" % self.key)
+        super().mark(function)
+
 
 def mount(path: str, *, read_perm: str | None = None, write_perm: str | None = None, max_body_bytes: int | None = None,
           body_headers: Sequence[str] = (), openapi: str | None = None) -> Callable[[_F], _F]:
@@ -37,8 +42,6 @@ def mount(path: str, *, read_perm: str | None = None, write_perm: str | None = N
                 "body_headers": [body_headers] if isinstance(body_headers, str) else list(body_headers) or None}
 
     def decorate(function: _F) -> _F:
-        if not isinstance(function, types.FunctionType):  # It would be ignored.
-            raise TypeError("@mount(%r) must decorate a method that returns the application, not the application itself" % path)
         given = {name: value for name, value in optional.items() if value is not None}
         _Mount(path, {"path": path, "desc": description(function), **given}).mark(function)
         return function
