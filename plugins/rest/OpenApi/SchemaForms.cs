@@ -5,7 +5,7 @@ namespace MgrPlatform.Plugins.Rest.OpenApi;
 
 /// <summary>
 /// Rewrites a module's schemas in the forms that NSwag, Kiota and openapi-typescript all understand. A schema still allows every value
-/// that it allowed. Nobody has validated it, so any keyword can have any value.
+/// that it allowed. It has not been validated, so any keyword can have any value.
 /// </summary>
 /// <param name="components">The schemas that references stand for.</param>
 internal sealed class SchemaForms(JsonObject components)

@@ -25,7 +25,7 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
 
     public static string[] Methods { get; } = ["GET", "POST", "PUT", "PATCH", "DELETE"];
 
-    /// <summary>Each is stricter than the one before.</summary>
+    /// <summary>From the least strict to the strictest.</summary>
     public static string[] Permissions { get; } = ["r", "rw", Admin];
 
     public static DeclarationSection Section { get; } = new("routes", static input => ReadAll(input.Json, input.Misspellings));

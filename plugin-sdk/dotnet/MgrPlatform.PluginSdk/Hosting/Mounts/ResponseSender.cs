@@ -156,7 +156,7 @@ internal sealed class ResponseSender(ResponseHead head)
         }
     }
 
-    /// <returns>Null if the response has ended without a stream, or if nobody would read one.</returns>
+    /// <returns>Null if the response has ended without a stream, or if a stream would have no reader.</returns>
     private BodyPipe? StartStream()
     {
         lock (_lock)
