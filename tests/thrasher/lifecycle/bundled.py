@@ -126,7 +126,8 @@ class Rest(Server):
             Path(file).write_text(pem)
         names = ["a.example", "b.example"]
         self.samples = {"crt_file": files, "key_file": files, "allowed_hosts": names, "server_names": names,
-                        "public_url": [f"https://{name}/" for name in names]}
+                        "public_url": [f"https://{name}/" for name in names],
+                        "allowed_origins": [f"checkup=https://{name}" for name in names]}
         return [
             *super()._own_settings(),
             self._switch("API key", "auth_key_create", "auth_key_delete", lambda: "ops" in hosts.query("auth_key_list"), key_name="ops"),
