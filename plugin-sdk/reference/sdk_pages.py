@@ -27,6 +27,8 @@ def wrap(text: str, indent: str = "") -> str:
 
 
 def prose(doc: str, language: str) -> str:
+    # Every supported host has the features of 0.11.0, but some comments still name that release.
+    doc = re.sub(r"\s+Needs mgrp 0\.11\.0\.", "", doc)
     blocks: list[str] = []
     for block in re.split(r"\n\s*\n", doc):
         if block.startswith("    "):
