@@ -19,6 +19,10 @@ _SLICE = 1024 * 1024
 _COLLECTOR_PAUSE_BYTES = 256 * 1024
 _CLOSERS = {"[": "]", "{": "}"}
 _SPACE = " \t\n\r"
+# The search for a boundary skips blocks of this many characters, because a loop over every bracket is far slower than parsing them.
+_BLOCK = 4096
+_BRACKETS_AS_PARENTHESES = bytes.maketrans(b"[{]}", b"(())")
+_NOT_BRACKETS = bytes(byte for byte in range(256) if byte not in b"[{]}")
 
 _decoder = json.JSONDecoder()
 
@@ -62,20 +66,22 @@ class _SlicedParser:
         self._dropped = 0  # The characters of the file that precede `_text`.
 
     def parse(self) -> Any:
-        value = self._value()
+        value = self._value(is_large=True)
         if self._peek():
             raise self._error("the end of the file")
         return value
 
-    def _value(self) -> Any:
+    def _value(self, is_large: bool) -> Any:
+        """`is_large` avoids an attempt that would parse a whole slice and then fail. The result does not depend on it."""
         opener = self._peek()
         if opener not in _CLOSERS:
             return self._scalar()
-        try:
-            value, self._position = _decoder.raw_decode(self._text, self._position)
-            return value
-        except ValueError:
-            pass  # It continues after the text that has been read, or it has an error that the next step finds again.
+        if not is_large:
+            try:
+                value, self._position = _decoder.raw_decode(self._text, self._position)
+                return value
+            except ValueError:
+                pass  # It continues after the text that has been read, or it has an error that the next step finds again.
         return self._container(opener)
 
     def _container(self, opener: str) -> Any:
@@ -87,12 +93,13 @@ class _SlicedParser:
         add = container.extend if opener == "[" else container.update
         next_attempt = 0
         while True:
-            members: Any = None
-            if self._offset() >= next_attempt:
-                members = self._members_in_slice(opener)
-                if not members:
-                    next_attempt = self._offset() + self._slice_length  # Trying again for each member would take quadratic time.
-            add(members or self._one_member(opener))
+            if self._offset() < next_attempt:
+                add(self._one_member(opener, is_large=False))
+            elif members := self._members_in_slice(opener):
+                add(members)
+            else:
+                next_attempt = self._offset() + self._slice_length  # Trying again for each member would take quadratic time.
+                add(self._one_member(opener, is_large=len(self._text) - self._position >= self._slice_length))
             if self._take("," + _CLOSERS[opener]) != ",":
                 return container
 
@@ -112,14 +119,14 @@ class _SlicedParser:
         self._position += length - 2
         return members
 
-    def _one_member(self, opener: str) -> Any:
+    def _one_member(self, opener: str, is_large: bool) -> Any:
         if opener == "[":
-            return [self._value()]
+            return [self._value(is_large)]
         if self._peek() != '"':
             raise self._error("a key")
         key = self._scalar()
         self._take(":")
-        return {key: self._value()}
+        return {key: self._value(is_large)}
 
     def _scalar(self) -> Any:
         while True:
@@ -170,7 +177,30 @@ class _SlicedParser:
 
 def _guess_boundary(text: str) -> int:
     """Returns the index of the last comma that is not inside a member, or -1. A comma or bracket in a string can mislead it."""
-    depth = text.count("{") + text.count("[") - text.count("}") - text.count("]")
+    depth = _count_opened(_find_brackets(text))
+    for end in range(len(text), 0, -_BLOCK):
+        start = max(0, end - _BLOCK)
+        block = text[start:end]
+        unmatched = _find_brackets(block)
+        while b"()" in unmatched:
+            unmatched = unmatched.replace(b"()", b"")
+        # No position in the block is less deep than its end without the brackets that are still open there.
+        if depth <= unmatched.count(b"(") and (comma := _find_outer_comma(block, depth)) >= 0:
+            return start + comma
+        depth -= _count_opened(unmatched)
+    return -1
+
+
+def _find_brackets(text: str) -> bytes:
+    return text.encode().translate(_BRACKETS_AS_PARENTHESES, _NOT_BRACKETS)
+
+
+def _count_opened(brackets: bytes) -> int:
+    return 2 * brackets.count(b"(") - len(brackets)
+
+
+def _find_outer_comma(text: str, depth: int) -> int:
+    """Returns the index of the last comma that is not inside brackets, or -1. `depth` is the number that are open at the end."""
     backwards, position = text[::-1], 0
     # Not `finditer`: each call leaves a new string in the interpreter's attribute cache, which keeps a whole 1 MiB arena in memory.
     search = re.compile(r"[][{},]").search

@@ -48,6 +48,39 @@ class JsonFilesTest(unittest.TestCase):
             for length in (1, 2, 7, 40, 300):
                 self.assertEqual(json.dumps(self.read(length)), json.dumps(value))
 
+    def test_skipping_blocks_does_not_change_the_boundary(self):
+        chance = random.Random(2)
+        for _ in range(500):
+            text = "".join(chance.choices("[{]},,x\u00f6", k=chance.randrange(60)))
+            opened = [sum((c in "[{") - (c in "]}") for c in text[:end]) for end in range(len(text))]
+            expected = max((index for index, c in enumerate(text) if c == "," and opened[index] <= 0), default=-1)
+            for block in (1, 3, 16, 100):
+                with mock.patch.object(json_files, "_BLOCK", block):
+                    self.assertEqual(json_files._guess_boundary(text), expected, (text, block))
+
+    def test_a_map_with_long_lists_is_parsed_once_and_without_a_call_for_each_row(self):
+        rows = [{"osd": number, "state": ["exists", "up"], "addrs": {"addrvec": [{"nonce": 1}]}} for number in range(20000)]
+        value = {"epoch": 1, "osds": rows, "nested": {"osd_xinfo": rows}, "pg_temp": []}
+        self.write(json.dumps(value))
+        calls, parsed = [], []
+
+        def raw_decode(text, start=0):
+            end = len(text)
+            try:
+                result, end = json.JSONDecoder().raw_decode(text, start)
+                return result, end
+            finally:
+                parsed.append(end - start)
+
+        self.addCleanup(sys.setprofile, sys.getprofile())
+        with mock.patch.object(json_files._decoder, "raw_decode", raw_decode):
+            sys.setprofile(lambda frame, event, argument: calls.append(event) if event.endswith("call") else None)
+            result = self.read(1024 * 1024)
+            sys.setprofile(None)
+        self.assertEqual(result, value)
+        self.assertLess(len(calls), 2 * len(rows))
+        self.assertLess(sum(parsed), os.path.getsize(self.path) * 1.05)
+
     def test_text_that_is_not_json_is_refused(self):
         for text in ("", "[1,2,]", "[1,,2]", "[,1,2]", "[1, ,2]", "[1,2", "[1,2}", "[1 2]", "[1,2] 3", "[1,2],[3],4", '{"a":1,}',
                      '{"a" 1}', "{1:2}", '["abc', "[tru]", "[[1,2,],[3,4]]", '{"a":[1,2},"b":1}'):
