@@ -7,7 +7,7 @@ import logging
 import os
 import sys
 
-from . import databases, host as host_module, idle_memory
+from . import databases, host as host_module, idle_memory, table_widths
 from .errors import HostError, NoClusterAccess
 
 TYPE_CHECKING = False
@@ -90,6 +90,8 @@ def apply(cls: Any) -> None:
     """Call this with the module's class, after it is imported. It changes no `MgrModule` that is from the SDK's mgr_module."""
     _skip_pgs_in_scrape(cls)
     ceph_name = host_module.current().module if host_module.current().is_ceph_module else None
+    if ceph_name is not None:
+        table_widths.skip_lookups_for_ascii()
     if ceph_name == "balancer":
         from . import balancer_pgs
         balancer_pgs.apply(cls)
