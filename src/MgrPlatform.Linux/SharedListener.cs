@@ -84,6 +84,9 @@ public sealed class SharedListener : IDisposable
         return _socket.SafeHandle;
     }
 
+    /// <summary>Closes only this descriptor. The socket listens until the other processes have closed theirs.</summary>
+    public void Release() => _socket.Dispose();
+
     /// <summary>Resets the waiting connections and refuses new ones, even if another process still has a descriptor.</summary>
     public void Dispose()
     {

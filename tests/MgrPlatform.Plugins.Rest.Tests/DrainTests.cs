@@ -46,4 +46,32 @@ public sealed class DrainTests
         Assert.Equal("during the drain", await response.Content.ReadAsStringAsync(cancellationToken));
         Assert.True(response.Headers.ConnectionClose);
     }
+
+    [Fact]
+    public async Task An_urgent_drain_still_serves_the_first_request_of_a_client_that_has_connected()
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var log = NullLogger.Instance;
+        var open = new Gatekeeper(keys: null!, new FailureLimiter(TimeProvider.System, log), static () => false, static () => "");
+        var server = await RestServer.StartAsync(listener.Server, certificate: null, [], open, log, new ConsoleFiles(""));
+        using var client = new TcpClient("127.0.0.1", server.Port);
+        var stream = client.GetStream();
+
+        var turns = 0;
+        await server.DrainAsync(() =>
+        {
+            if (++turns == 5)
+            {
+                stream.Write("GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n"u8);
+            }
+
+            return true;
+        });
+        await server.DisposeAsync();
+
+        using var reader = new StreamReader(stream);
+        Assert.Equal("HTTP/1.1 200 OK", await reader.ReadLineAsync(cancellationToken));
+    }
 }

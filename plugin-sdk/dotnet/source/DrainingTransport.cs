@@ -18,6 +18,7 @@ namespace MgrPlatform.Plugins;
 internal sealed class DrainingTransport(Socket socket) : IConnectionListenerFactory, IConnectionListener
 {
     private static readonly TimeSpan MaxDrain = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxQueueWait = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly ConcurrentDictionary<string, Usage> _connections = new(StringComparer.Ordinal);
@@ -44,13 +45,20 @@ internal sealed class DrainingTransport(Socket socket) : IConnectionListenerFact
     }
 
     /// <summary>Stops accepting, and waits up to 10 s until each connection is closed or idle. Stop Kestrel after it.</summary>
-    /// <param name="isUrgent">Ends the wait as soon as it returns true.</param>
+    /// <param name="isUrgent">Once it returns true, only the first request of a new connection is awaited, for up to 3 s.</param>
     public async Task DrainAsync(Func<bool>? isUrgent = null)
     {
-        socket.Dispose();
         _isDraining = true;
         var started = Stopwatch.GetTimestamp();
-        while (IsBusy() && isUrgent?.Invoke() != true && Stopwatch.GetElapsedTime(started) < MaxDrain)
+
+        // If no run follows, closing the socket resets the connections that Kestrel has not accepted yet.
+        while (HasQueuedClients() && Stopwatch.GetElapsedTime(started) < MaxQueueWait)
+        {
+            await Task.Delay(PollInterval);
+        }
+
+        socket.Dispose();
+        while (IsBusy(isUrgent?.Invoke() == true) && Stopwatch.GetElapsedTime(started) < MaxDrain)
         {
             await Task.Delay(PollInterval);
         }
@@ -83,7 +91,9 @@ internal sealed class DrainingTransport(Socket socket) : IConnectionListenerFact
 
     public ValueTask DisposeAsync() => _listener?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    private bool IsBusy() => _isAccepting || _connections.Values.Any(static usage => usage.IsBusy);
+    private bool HasQueuedClients() => _isAccepting && !socket.SafeHandle.IsClosed && socket.Poll(0, SelectMode.SelectRead);
+
+    private bool IsBusy(bool isUrgent) => _isAccepting || _connections.Values.Any(usage => usage.IsBusy && (usage.IsNew || !isUrgent));
 
     private Task AskToReconnectAsync(HttpContext context)
     {
@@ -108,6 +118,10 @@ internal sealed class DrainingTransport(Socket socket) : IConnectionListenerFact
 
         private long _idleAt = Environment.TickCount64 + FirstRequestMilliseconds;
         private int _requests;
+        private volatile bool _isUsed;
+
+        /// <summary>Clients retry a request on a connection that they reuse, but not on a new one.</summary>
+        public bool IsNew => !_isUsed;
 
         public bool IsBusy => Volatile.Read(ref _requests) > 0 || Environment.TickCount64 < Volatile.Read(ref _idleAt);
 
@@ -115,6 +129,7 @@ internal sealed class DrainingTransport(Socket socket) : IConnectionListenerFact
         {
             Volatile.Write(ref _idleAt, Environment.TickCount64 + NextRequestMilliseconds);
             Interlocked.Add(ref _requests, change);
+            _isUsed = true;
         }
     }
 }

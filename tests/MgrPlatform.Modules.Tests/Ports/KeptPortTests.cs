@@ -73,6 +73,35 @@ public sealed class KeptPortTests
     }
 
     [Theory]
+    [InlineData(false, "refused")]
+    [InlineData(true, "connected")]
+    public async Task A_port_that_a_stopping_server_has_closed_takes_clients_only_if_a_run_follows(bool reloads, string expected)
+    {
+        const string Shutdown = """
+
+                def shutdown(self):
+                    address = held[0].getsockname()
+                    held.pop().close()
+                    self.log.warning("a client was %s", "refused" if socket.socket().connect_ex(address) else "connected")
+            """;
+        await using var test = await StartAsync(Code + Shutdown);
+        await TakeAsync(test, 0);
+
+        if (reloads)
+        {
+            await ReloadAsync(test);
+        }
+        else
+        {
+            test.Backend.Disable("web");
+        }
+
+        var log = await Eventually.SeeAsync(
+            () => test.Logs("web"), static text => text.Contains("a client was", StringComparison.Ordinal), "it has shut down", Token);
+        Assert.Contains($"a client was {expected}", log, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(0)]
     [InlineData(5)]
     public async Task A_module_that_has_failed_or_has_a_long_backoff_refuses_clients(int restarts)
@@ -301,13 +330,13 @@ public sealed class KeptPortTests
         Assert.Equal("False", await EvaluateAsync(test, $"b'{socket}' in {ListOwn}"));
     }
 
-    private static async Task<TestModuleHost> StartAsync(RestartBudget? budget = null)
+    private static async Task<TestModuleHost> StartAsync(string code = Code, RestartBudget? budget = null)
     {
         var test = await TestModuleHost.StartAsync(
-            static (plugins, backend) =>
+            (plugins, backend) =>
             {
                 TestModuleHost.WriteFile(plugins, "web", "plugin.json", Manifest);
-                TestModuleHost.WriteFile(plugins, "web", "module.py", Code);
+                TestModuleHost.WriteFile(plugins, "web", "module.py", code);
                 backend.Enable("web");
             },
             options => options with { ScanInterval = TimeSpan.Zero, ForksPython = false, Restarts = budget ?? options.Restarts });

@@ -136,6 +136,7 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
                 { State: ModuleState.Backoff } when backoff.Delay > ShortWait => "the module keeps failing",
                 _ => null,
             };
+            ReleaseToLastRun();
             CloseExpired();
         }
     }
@@ -169,6 +170,25 @@ internal sealed class KeptPorts(ModuleLog log, HostEnvironment env) : IDisposabl
             entry.UnusedSince = env.Clock();
             entry.ShortDeadline = entry.Run!.Changes.Phase < RunPhase.Draining ? env.Clock() + ShortWait : null;
             entry.Delivery ??= entry.Runner!.Begin("ping", static _ => { }).Reply;
+        }
+    }
+
+    /// <summary>
+    /// With no run to follow, a port must refuse clients from the moment that its server closes it. The host's descriptor would let them
+    /// connect until the next poll, and a load balancer cannot retry a connection that is reset after that.
+    /// </summary>
+    private void ReleaseToLastRun()
+    {
+        var stopping = _entries.FindAll(
+            kept => _whyNotKept is not null && kept.Run is { Changes.Phase: RunPhase.Draining or RunPhase.ShuttingDown });
+
+        // A descriptor that is still on its way to the run must stay valid.
+        foreach (var entry in stopping.Where(static kept => kept.Socket.IsOpenIn(kept.Runner!.Processes) == true))
+        {
+            _entries.Remove(entry);
+            entry.Socket.Release();
+            var line = $"the port {entry.Socket.EndPoint} closes with its server, because {_whyNotKept}";
+            log.Write(LogLevel.Information, ModuleLog.HostSource, line);
         }
     }
 
