@@ -170,6 +170,10 @@ public sealed partial class RestModule : ServerModule
                 await streams.CancelAsync(); // An event stream stays open until it is cancelled.
                 await draining;
             }
+
+            // The new settings may be unusable.
+            await Host.SetServiceUriAsync("console", null, cancellationToken);
+            await Host.SetUriAsync(null, cancellationToken);
         }
         catch (UnusableSettingsException unusable)
         {

@@ -178,6 +178,18 @@ public sealed class AccessTests
     }
 
     [Fact]
+    public async Task The_url_is_withdrawn_when_the_new_port_is_in_use()
+    {
+        using var other = new System.Net.Sockets.TcpListener(IPAddress.Loopback, 0);
+        other.Start();
+        await using var rest = await RestFixture.StartAsync();
+
+        await rest.Host.SetOptionAsync("server_port", $"{((IPEndPoint)other.LocalEndpoint).Port}");
+
+        await rest.Host.UntilAsync(static host => host.PublishedUri is null);
+    }
+
+    [Fact]
     [Trait("tier", "slow")]
     public async Task An_address_that_this_host_does_not_have_is_named_in_health()
     {
