@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Runs.Packages;
@@ -47,6 +48,27 @@ public sealed class UpgradeWatchTests : IDisposable
         Assert.Matches($"^hello 2.0.0 failed after the upgrade: .*{reason}.*\nhello 1.0.0 was restored and runs$", result.Status);
         Assert.Equal(("1.0.0", record, 2), (await host.AskAsync("hello"), RecordOf(host), host.Pieces.Count));
         Assert.Contains("so it was rolled back to 1.0.0", host.Test.Logs("hello"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_request_that_waits_for_an_application_which_fails_to_start_reaches_the_restored_version()
+    {
+        const string Mount = "@__import__('mgrp').mount('/app')\n    def create(self):\n        ";
+        const string Works = "return lambda _, start: start('200 OK', []) and [b'old']";
+        var fails = $"while not __import__('os').path.exists('{Fuse}'): __import__('time').sleep(0.01)\n        raise ValueError('broke')";
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0", more: Mount + Works));
+        var upgrade = host.RefusesAsync(LongWatch, host.Package("2.0.0", more: Mount + fails), "hello 1.0.0 was restored");
+        await UntilRepliesAsync(host, "2.0.0");
+
+        var request = host.Test.Host.RequestAsync(
+            JsonElement.Parse("""{"module": "hello", "method": "POST", "path": "/app", "may_write": true}"""), [], Token);
+        Assert.Equal(1, host.Test.Host.FindAgent("hello")!.Gate.Held);
+        await File.WriteAllTextAsync(Fuse, "", Token);
+
+        using var body = new StreamReader((await request).Body);
+        Assert.Equal("old", await body.ReadToEndAsync(Token));
+        await upgrade;
     }
 
     [Fact]

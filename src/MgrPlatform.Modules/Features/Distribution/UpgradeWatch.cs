@@ -113,6 +113,8 @@ internal sealed partial class UpgradeWatch(
 
     private async Task<CommandException?> RunAsync(Entry entry)
     {
+        var gate = modules.Find(entry.Module)?.Gate;
+        gate?.BeginWatch();
         try
         {
             Observation? seen = null;
@@ -133,6 +135,10 @@ internal sealed partial class UpgradeWatch(
                 Errno.TryAgain,
                 $"the manager stopped while it was watching {entry.Module} {entry.Version}, and the next active manager continues; "
                     + "repeat the command to get the result");
+        }
+        finally
+        {
+            gate?.EndWatch();
         }
     }
 

@@ -12,6 +12,7 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
 
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _heldCalls;
+    private int _watches;
 
     /// <summary>The number of calls that wait for a run to open.</summary>
     public int Held => Volatile.Read(ref _heldCalls);
@@ -19,6 +20,15 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
     /// <summary>The agent's loop calls it after each step, so that the held calls look for a run again.</summary>
     public void SignalChange() =>
         Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+
+    /// <summary>During the watch of an upgrade, calls also wait after a failure, because the previous version is then restored.</summary>
+    public void BeginWatch() => Interlocked.Increment(ref _watches);
+
+    public void EndWatch()
+    {
+        Interlocked.Decrement(ref _watches);
+        SignalChange();
+    }
 
     /// <summary>Makes a call into the current run.</summary>
     /// <param name="onlyReads">Such a call need not wait for the run's predecessor, unless that has state which the run lacks.</param>
@@ -89,7 +99,8 @@ internal sealed class CallGate(ModuleAgent agent, TimeProvider time)
                 return run;
             }
 
-            if (!agent.TakesCalls || !await HoldAsync(changed, arrived, cancellationToken))
+            var expectsRun = agent.TakesCalls || (Volatile.Read(ref _watches) > 0 && agent.Snapshot.Role == ModuleRole.Active);
+            if (!expectsRun || !await HoldAsync(changed, arrived, cancellationToken))
             {
                 return null;
             }
