@@ -30,6 +30,7 @@ internal static class MountCalls
         this FakeModuleHost<TModule> host, JsonObject request, MessageBody? body = null, CancellationTokenSource? cancel = null)
         where TModule : MgrModule
     {
+        await host.CallAsync("await_mounts", [], CancellationToken.None).WaitAsync(Limit);
         var (result, response) = await host.SendRouteAsync(request, body ?? MessageBody.Empty, cancel?.Token ?? default);
         return new Reply((int)result["status"]!, result["headers"]!, response!);
     }

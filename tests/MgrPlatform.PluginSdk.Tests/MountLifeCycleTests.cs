@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Hosting.Frames;
 using MgrPlatform.TestKit.Sdk;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
@@ -44,40 +45,40 @@ public sealed class MountLifeCycleTests
     {
         await using var host = await FakeModuleHost.StartAsync<Service>(static setup => setup.IsStandby = true);
 
-        await RequireTryAgainAsync(host.GetAsync("/"));
+        await RequireTryAgainAsync(host);
         await host.StopAsync();
 
         Assert.Equal(["module stopped"], host.Module.Events);
     }
 
     [Fact]
-    public async Task Requests_wait_for_the_hosted_services_which_stop_before_the_module()
+    public async Task The_start_includes_the_hosted_services_which_stop_before_the_module()
     {
         await using var host = await FakeModuleHost.StartAsync<Service>();
-        var waiting = host.TextAsync("/");
         var started = host.CallAsync("await_mounts", [], Token);
 
         await host.Module.Starting.Task.WaitAsync(Limit, Token);
-        Assert.False(waiting.IsCompleted || started.IsCompleted);
+        await RequireTryAgainAsync(host);
+        Assert.False(started.IsCompleted);
         host.Module.MayStart.SetResult();
-        await Task.WhenAll(waiting, started);
+        await started;
+        await host.TextAsync("/");
         await host.StopAsync();
 
         Assert.Equal(["created", "started", "request", "stopped", "module stopped"], host.Module.Events);
         Assert.False(host.ServeEnded);
-        await RequireTryAgainAsync(host.GetAsync("/"));
+        await RequireTryAgainAsync(host);
     }
 
     [Fact]
-    public async Task A_failed_start_is_a_failure_of_serve_and_waiting_requests_may_be_repeated()
+    public async Task A_failed_start_is_a_failure_of_serve()
     {
         await using var host = await FakeModuleHost.StartAsync<Service>();
-        var waiting = host.GetAsync("/");
 
         host.Module.MayStart.SetException(new FormatException("no database"));
 
-        await RequireTryAgainAsync(waiting);
         await host.UntilAsync(static host => host.ServeEnded);
+        await RequireTryAgainAsync(host);
         Assert.Contains("no database", host.ServeError, StringComparison.Ordinal);
     }
 
@@ -85,12 +86,11 @@ public sealed class MountLifeCycleTests
     public async Task A_shutdown_cancels_the_start()
     {
         await using var host = await FakeModuleHost.StartAsync<Service>();
-        var waiting = host.GetAsync("/");
 
         await host.Module.Starting.Task.WaitAsync(Limit, Token);
         await host.StopAsync();
 
-        await RequireTryAgainAsync(waiting);
+        await RequireTryAgainAsync(host);
         Assert.False(host.ServeEnded);
     }
 
@@ -138,9 +138,10 @@ public sealed class MountLifeCycleTests
         Assert.Equal(["from the application"], host.Log.Select(static line => line.Message));
     }
 
-    private static async Task RequireTryAgainAsync(Task request)
+    private static async Task RequireTryAgainAsync(FakeModuleHost<Service> host)
     {
-        var error = await Assert.ThrowsAsync<ModuleCallException>(() => request);
+        var error = await Assert.ThrowsAsync<ModuleCallException>(
+            () => host.SendRouteAsync(MountCalls.Request("/"), MessageBody.Empty, Token));
         Assert.Equal((-ErrorCode.TryAgain, null), (error.Errno, error.Traceback));
     }
 

@@ -336,11 +336,7 @@ public sealed class ModuleInstance : IAsyncDisposable
                 _serve = ServeAsync(() => loaded.Module.RunServeAsync(_isStandby, _stopping.Token));
             }
 
-            if (_isStandby)
-            {
-                loaded.Mounts.Close();
-            }
-            else if (!loaded.Mounts.IsEmpty)
+            if (!_isStandby && !loaded.Mounts.IsEmpty)
             {
                 loaded.Mounts.Start(ServeAsync, _stopping.Token);
             }

@@ -22,7 +22,7 @@ internal sealed class ActionTriggers(CallerSessions sessions, ModuleCommandTable
     /// <param name="kind">As the runner reports it in <c>trigger</c>.</param>
     public IDisposable Begin(string module, string kind, string name, string suffix)
     {
-        var activity = new Activity(this, module, kind, name, $"{kind} '{name}'{suffix}");
+        var activity = new Activity(this, module, kind, name, suffix);
         lock (_activities)
         {
             _activities.Add(activity);
@@ -100,8 +100,10 @@ internal sealed class ActionTriggers(CallerSessions sessions, ModuleCommandTable
         }
     }
 
-    private sealed record Activity(ActionTriggers Owner, string Module, string Kind, string Name, string Text) : IDisposable
+    private sealed record Activity(ActionTriggers Owner, string Module, string Kind, string Name, string Suffix) : IDisposable
     {
+        public string Text => $"{Kind} '{Name}'{Suffix}";
+
         public void Dispose()
         {
             lock (Owner._activities)

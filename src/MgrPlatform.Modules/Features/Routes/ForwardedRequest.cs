@@ -21,8 +21,6 @@ internal sealed class ForwardedRequest
     /// <summary>A module must not learn the keys of its callers.</summary>
     private static readonly string[] Credentials = ["authorization", "proxy-authorization", "cookie", "x-api-key"];
 
-    // Only for a sender that has parsed the query itself.
-    private readonly List<(string Name, string[] Values)>? _query;
     private readonly Dictionary<string, string> _headers = new(StringComparer.Ordinal);
 
     /// <param name="body">Null if the parameters have it.</param>
@@ -51,18 +49,9 @@ internal sealed class ForwardedRequest
                 -Errno.TooLong, $"a request's body may have {MaxBodySize >> 20} MiB, and its path {MaxPathLength} characters");
         }
 
-        if (OptionalText(parameters, "query_text") is { } query)
-        {
-            QueryText = query;
-        }
-        else
-        {
-            _query = Members(parameters, "query").ConvertAll(static member =>
-                (member.Name, member.Value.EnumerateArray().Select(static value => value.GetString() ?? "").ToArray()));
-            QueryText = string.Join('&', _query.SelectMany(
-                static pair => pair.Values, static (pair, value) => $"{Uri.EscapeDataString(pair.Name)}={Uri.EscapeDataString(value)}"));
-        }
-
+        QueryText = OptionalText(parameters, "query_text") ?? string.Join('&', Members(parameters, "query").SelectMany(
+            static member => member.Value.EnumerateArray(),
+            static (member, value) => $"{Uri.EscapeDataString(member.Name)}={Uri.EscapeDataString(value.GetString() ?? "")}"));
         var origin = OptionalText(parameters, "origin") ?? "https://localhost";
         if (origin.Split("://", 2) is not [("http" or "https") and var scheme, var host])
         {
@@ -186,7 +175,7 @@ internal sealed class ForwardedRequest
         WriteTexts(writer, "params", match.Parameters);
         WriteTexts(writer, "headers", _headers.Select(static header => (header.Key, header.Value)));
         writer.WriteStartObject("query");
-        foreach (var (name, values) in match.Mounted is null ? _query ?? ParseQuery() : [])
+        foreach (var (name, values) in match.Mounted is null ? ParseQuery() : [])
         {
             writer.WriteStartArray(name);
             Array.ForEach(values, writer.WriteStringValue);

@@ -52,19 +52,9 @@ internal sealed class MountTable
         return [];
     }
 
-    /// <summary>Fails the requests that wait for an application, because it will not start.</summary>
-    public void Close()
-    {
-        foreach (var application in _applications.Values)
-        {
-            application.Close();
-        }
-    }
-
     /// <summary>Waits for the applications, which were asked to stop. After the timeout, it cancels what they are still doing.</summary>
     public async Task WaitForStopAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        Close();
         await Ended.WaitAsync(timeout, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!Ended.IsCompleted)
         {

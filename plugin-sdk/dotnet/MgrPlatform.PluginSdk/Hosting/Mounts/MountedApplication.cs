@@ -10,15 +10,14 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk.Hosting.Mounts;
 
-/// <summary>Creates, starts and stops one mounted application. Requests wait here until it has started.</summary>
+/// <summary>Creates, starts and stops one mounted application. The host holds its requests until it has started.</summary>
 #pragma warning disable CA1001 // The token source has no timer, and may be cancelled after the application has stopped.
 internal sealed class MountedApplication(MountOwner owner, MethodInfo factory)
 #pragma warning restore CA1001
 {
-    // Null if the application did not start.
-    private readonly TaskCompletionSource<MountServer?> _server = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _forced = new();
+    private volatile MountServer? _server;
 
     /// <summary>It never completes if the start fails.</summary>
     public Task Started => _started.Task;
@@ -44,24 +43,13 @@ internal sealed class MountedApplication(MountOwner owner, MethodInfo factory)
         {
             owner.Module.Log.LogError(error, "The application of {Method} failed while it was being stopped", Name);
         }
-        finally
-        {
-            Close();
-        }
     }
 
-    public void Close() => _server.TrySetResult(null);
-
-    public void ForceStop()
-    {
-        Close();
-        _ = _forced.CancelAsync();
-    }
+    public void ForceStop() => _ = _forced.CancelAsync();
 
     public async Task<JsonObject> HandleAsync(JsonElement parameters, RouteBodies bodies, CancellationToken cancellationToken)
     {
-        var server = await _server.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        var responding = server?.TryHandle(parameters, bodies, cancellationToken)
+        var responding = _server?.TryHandle(parameters, bodies, cancellationToken)
             ?? throw new ModuleCallException(-ErrorCode.TryAgain, "the module's application is not running; try again");
         (var result, bodies.Response) = await responding.ConfigureAwait(false);
         return result;
@@ -105,12 +93,11 @@ internal sealed class MountedApplication(MountOwner owner, MethodInfo factory)
         catch
         {
             // Some hosted services may have started. The error of the start is the one to report.
-            Close();
             await application.StopAsync(_forced.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
 
-        _server.TrySetResult(server);
+        _server = server;
         _started.TrySetResult();
         using (var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, application.Lifetime.ApplicationStopping))
         {
