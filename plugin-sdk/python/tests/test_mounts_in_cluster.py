@@ -11,9 +11,11 @@ from fake_host import Plugins  # noqa: E402
 from mgrp_cluster import Cluster, ClusterError  # noqa: E402
 
 MODULE = '''
-import asyncio, os
+import asyncio, os, threading
 from mgr_module import MgrModule
-from mgrp import mount
+from mgrp import mount, route
+
+cancelled = threading.Event()
 
 async def asgi(scope, receive, send):
     module = scope["mgrp.module"]
@@ -33,7 +35,8 @@ async def asgi(scope, receive, send):
     text = "%s %s %d %s" % (scope["user"].identity, scope["user"].key_kind, size, scope["state"]["stops"])
     await send({"type": "http.response.start", "status": 200, "headers": [(b"content-type", b"text/plain")]})
     await send({"type": "http.response.body", "body": text.encode(), "more_body": scope["path"].endswith("/stream")})
-    await receive()
+    if (await receive())["type"] == "http.disconnect" and scope["path"].endswith("/stream"):
+        cancelled.set()
 
 def wsgi(environ, start_response):
     start_response("200 OK", [("Content-Type", "text/plain")])
@@ -48,6 +51,10 @@ class Module(MgrModule):
     @mount("/wsgi", max_body_bytes=4 << 20)
     def create_wsgi(self):
         return wsgi
+
+    @route("GET", "/cancelled/{seconds}")
+    def wait_for_cancellation(self, seconds: int):
+        return str(cancelled.wait(seconds))
 '''
 MANIFEST = '''{"name": "mounted", "version": "1.0.0", "language": "python", "sandbox": {},
                "capabilities": {"commands": ["osd set"], "store": ["stops"]}}'''
@@ -74,3 +81,20 @@ class MountsInCluster(unittest.TestCase):
                 with self.assertRaisesRegex(ClusterError, "reloaded"):
                     list(stream)
             self.assertRegex(cluster.request("POST", "/asgi").text, "^test full 0 x+$")
+
+    def test_a_request_is_cancelled_when_its_client_leaves(self):
+        with Cluster(Plugins(self).write("mounted", {"module.py": MODULE, "plugin.json": MANIFEST})) as cluster:
+            with cluster.stream("GET", "/asgi/stream") as stream:
+                next(iter(stream))
+                self.assertEqual((200, "False"), cluster.request("GET", "/cancelled/0"))
+            self.assertEqual((200, "True"), cluster.request("GET", "/cancelled/20"))
+
+    def test_the_next_manager_starts_both_applications(self):
+        with Cluster(Plugins(self).write("mounted", {"module.py": MODULE, "plugin.json": MANIFEST})) as cluster:
+            with cluster.stream("GET", "/asgi/stream") as stream:
+                next(iter(stream))
+                cluster.failover()
+                with self.assertRaises(ClusterError):
+                    list(stream)
+            self.assertRegex(cluster.request("POST", "/asgi", b"abc").text, "^test full 3 x*$")
+            self.assertEqual((200, "test full 3"), cluster.request("PUT", "/wsgi", b"abc"))
