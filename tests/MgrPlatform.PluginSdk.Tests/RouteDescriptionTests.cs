@@ -142,7 +142,7 @@ public sealed class RouteDescriptionTests
     [InlineData("?page-size=0", """{"name": "a", "gib": 1}""", "The field page-size must be between")]
     [InlineData("?", """{"name": null, "gib": 1}""", "JSON: $.name must not be null")]
     [InlineData("?", """{"name": "a", "gib": true}""", "JSON: $.gib has the wrong type or is out of range")]
-    [InlineData("?", """{"name": "a"}""", "JSON: $ lacks 'gib'")]
+    [InlineData("?", """{"name": "a"}""", "JSON: it lacks 'gib'")]
     [InlineData("?", """{"name": "a", "gib": 1, "size": 1}""", "JSON: $.size is not a known member")]
     public async Task An_error_uses_the_names_that_the_client_sends(string query, string body, string expected)
     {

@@ -25,8 +25,8 @@ public sealed class RouteTests
     [InlineData("\uFEFF{\"text\": \"hi\",\r\n\"keep_days\": 3}", 201, "hi for 3")]
     [InlineData("", 400, "not the expected JSON")]
     [InlineData("null", 400, "it is null")]
-    [InlineData("[]", 400, "$ has the wrong type")]
-    [InlineData("{}", 400, "$ lacks 'text'")]
+    [InlineData("[]", 400, "JSON: it has the wrong type")]
+    [InlineData("{}", 400, "JSON: it lacks 'text'")]
     [InlineData("""{"text": null}""", 400, "$.text must not be null")]
     [InlineData("""{"text": "hi", "keep_days": 1e99}""", 400, "$.keep_days has the wrong type")]
     public async Task A_body_that_does_not_fit_its_type_gets_status_400(string body, int status, string text)

@@ -195,7 +195,9 @@ function compileRequest(schema, route) {
   const query = schema.query && compileParameters(schema.query);
   const body = schema.body && compile(schema.body);
   return (request) =>
-    params?.(Object.entries(request.params), 'path') ?? query?.([...request.query], 'query') ?? body?.(request.json(), '$');
+    params?.(Object.entries(request.params), 'path') ??
+    query?.([...request.query], 'query') ??
+    body?.(request.json(), '$')?.replace(/^\$ /, "the request's body ");
 }
 
 /** A handler's string is sent as text, and its bytes as they are. @param {Schema | null} schema */

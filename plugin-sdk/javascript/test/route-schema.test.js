@@ -33,7 +33,7 @@ test('A request that does not match the schema gets status 400 and does not reac
     [{ query: {} }, "query lacks 'dry'"],
     [{ query: { dry: ['true', 'no'] } }, 'query.dry is given more than once'],
     [{ query: { dry: ['true'], osd: ['1', '-1'] } }, 'query.osd[1] must be at least 0'],
-    [{ body: '[]' }, '$ must have the type object'],
+    [{ body: '[]' }, "the request's body must have the type object"],
     [{ body: '{"name": "A"}' }, '$.name must match ^[a-z]+$'],
     [{ body: '{"name": "abcde"}' }, '$.name must have at most 4 characters'],
     [{ body: '{"name": "a", "tier": "cold"}' }, '$.tier must be one of hot'],

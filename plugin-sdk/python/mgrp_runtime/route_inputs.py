@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import re
 import typing
 from typing import Any
 
@@ -54,6 +55,9 @@ class Input:
             if request.body or self.is_required:
                 try:
                     values[self.name] = self.shape.read(request.body, "the body") if self.is_raw else self.shape.read(request.json(), "$")
+                except InvalidRequest as error:
+                    error.args = (re.sub(r"^(the length of )?\$ ", r"\1the request's body ", str(error)),)
+                    raise
                 except RecursionError:
                     raise InvalidRequest("the request's body is nested too deeply") from None
             return

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
+using MgrPlatform.Modules.Control.Lifecycle.Calls;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Tests.Lifecycle;
 using MgrPlatform.Modules.Tests.Services;
@@ -101,8 +102,31 @@ public sealed class MountTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_body_above_the_mounts_limit_is_refused() =>
-        Assert.Equal(413, (int)(await CallAsync("POST", "/app/x", body: new byte[11]))["status"]!);
+    public async Task A_body_above_the_mounts_limit_is_refused_with_the_name_of_that_limit()
+    {
+        var reply = await CallAsync("POST", "/app/x", body: new byte[11]);
+
+        Assert.Equal(413, (int)reply["status"]!);
+        Assert.Equal(
+            "the body of a request to '/app' may have at most 10 bytes; for more, the module must raise max_body_bytes of this mount",
+            $"{Seen(reply)["detail"]}");
+    }
+
+    [Fact]
+    public async Task The_log_has_the_requested_path_without_its_query_and_one_limit_for_all_paths()
+    {
+        _handler = static call => call.Reply("""{"status": 1}""");
+
+        for (var i = 0; i <= HandlerFailures.LoggedBurst; i++)
+        {
+            await Assert.ThrowsAsync<ModuleCallException>(() => CallAsync("GET", $"/app/{i}'\n?token=secret"));
+        }
+
+        var log = string.Join('\n', _shop.Log.Tail(100));
+        Assert.Contains("the route 'GET /app/0%27%0A' failed", log, StringComparison.Ordinal);
+        Assert.Contains("the route 'GET /app/{**path}' keeps failing", log, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", log, StringComparison.Ordinal);
+    }
 
     /// <param name="expected">Null if it is not a path, so that rest refuses it.</param>
     [Theory]
@@ -157,15 +181,20 @@ public sealed class MountTests : IAsyncLifetime
         await Task.WhenAll(calls);
     }
 
-    [Fact]
-    public async Task A_short_request_has_the_deadline_of_a_command()
+    [Theory]
+    [InlineData(true, "Look for its stack in 'ceph module logs shop'")]
+    [InlineData(false, "The monitors cannot be reached")]
+    public async Task A_short_request_has_the_deadline_of_a_command(bool hasMonitors, string advice)
     {
+        _host.Backend.HasMonitorSession = hasMonitors;
         _handler = static _ => { };
         var call = Assert.ThrowsAsync<ModuleCallException>(() => CallAsync("POST", "/app/x", body: [1]));
 
         _host.Time.Advance(TimeSpan.FromSeconds(30));
 
-        Assert.Equal(-Errno.TimedOut, (await call).Errno);
+        var error = await call;
+        Assert.Equal(-Errno.TimedOut, error.Errno);
+        Assert.Contains($"'POST /app/x' within 30 s; the request is still running. {advice}", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -147,6 +147,12 @@ public sealed class DiagnosisTests
     public void Other_errors_are_not_blamed_on_the_sandbox(string text) =>
         Assert.Null(Find(text, new PluginSandbox { Connect = new SandboxPorts(IsAny: false, [443], []) }));
 
+    [Fact]
+    public void A_denied_port_may_be_a_leftover_of_a_mounted_application() => Assert.Contains(
+        "remove the call that starts its server",
+        Find("Error: listen EACCES: permission denied 0.0.0.0:3000", new PluginSandbox())?.Note,
+        StringComparison.Ordinal);
+
     private static Denial? Find(string text, PluginSandbox sandbox)
     {
         var rules = new LandlockRules(10, sandbox);

@@ -35,6 +35,8 @@ public sealed class MemoryBackend : IModuleBackend
 
     public ImmutableArray<ModuleClient> Clients { get; private set; } = [];
 
+    public bool HasMonitorSession { get; set; } = true;
+
     public ClientAddress? OwnAddress { get; set; }
 
     /// <summary>Whether the monitors have received the clients.</summary>

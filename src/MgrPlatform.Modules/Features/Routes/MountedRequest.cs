@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Data.Basics;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Features.Routes;
@@ -9,6 +10,8 @@ namespace MgrPlatform.Modules.Features.Routes;
 /// <summary>A request as a mounted application sees it, and the rules that keep that application within its mount.</summary>
 internal sealed partial class MountedRequest
 {
+    private const int MaxLoggedPath = 200;
+
     // A URL parser would take the others for the end of the path or for a slash, after the key's path prefix was checked.
     private static readonly SearchValues<char> PathCharacters = PrintableExcept("#?\\");
     private static readonly SearchValues<char> QueryCharacters = PrintableExcept("#");
@@ -31,6 +34,16 @@ internal sealed partial class MountedRequest
         (_request, _mount, _root) = (request, mount, RouteUrls.BaseOf("/", request.Module));
         _path = "/" + Escape(below.ElementAtOrDefault(mount.Segments.Length) ?? "", PathCharacters);
         _query = Escape(request.QueryText, QueryCharacters);
+    }
+
+    /// <summary>The method and path for a log. It omits the query, which may hold secrets, and cannot close the quotes around it.</summary>
+    /// <param name="mask">A secret that is cut in two would no longer be recognized by the log.</param>
+    public string Describe(Func<string, string> mask)
+    {
+        var path = _path.Length > MaxLoggedPath || _path.Contains('\'', StringComparison.Ordinal)
+            ? ModuleText.Cut(mask(_path).Replace("'", "%27", StringComparison.Ordinal), MaxLoggedPath)
+            : _path;
+        return $"{_request.Method} {_mount.Prefix}{path}";
     }
 
     /// <summary>Frameworks can take a request's method from its query, a header or a form, after its permission was checked.</summary>

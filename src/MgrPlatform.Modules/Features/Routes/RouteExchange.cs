@@ -17,7 +17,7 @@ internal sealed class RouteExchange(
     // For a module whose commands have no deadline. Every wait must end.
     private static readonly TimeSpan MaxIdleLimit = TimeSpan.FromHours(1);
 
-    private readonly HandlerName _handler = new("route", match.Route.Name);
+    private readonly HandlerName _handler = new("route", match.Route.Name) { Requested = match.Mounted?.Describe(agent.Secrets.Apply) };
     private RouteTransfer? _transfer;
 
     /// <summary>Throws if changes for this request were held back by observe mode.</summary>
@@ -92,6 +92,7 @@ internal sealed class RouteExchange(
         })
         {
             Body = request.Body, TakesStream = TakesStream(run, match.Route, request), IsForApplication = match.Mounted is not null,
+            Requested = _handler.Requested,
         };
         if (!call.TakesStream)
         {
@@ -129,7 +130,7 @@ internal sealed class RouteExchange(
     {
         if (outcome is { HasThrown: false, Failure: { Code: -Errno.TryAgain or -Errno.TimedOut } busy })
         {
-            throw new ModuleCallException(busy.Code, busy.Status);
+            throw new ModuleCallException(busy.Code, agent.AdaptHints(busy.Status));
         }
 
         RouteReply? reply = null;
@@ -155,7 +156,7 @@ internal sealed class RouteExchange(
         }
 
         throw new ModuleCallException(
-            -Errno.InputOutput, $"the {_handler} of module '{agent.Name}' failed; see 'ceph module logs {agent.Name}'");
+            -Errno.InputOutput, agent.AdaptHints($"the {_handler} of module '{agent.Name}' failed; see 'ceph module logs {agent.Name}'"));
     }
 
     private void Warn(string text) => agent.Log.Write(LogLevel.Warning, ModuleLog.ProtocolSource, $"the {_handler} {text}");

@@ -35,9 +35,16 @@ internal static class RouteProblems
         return reply;
     }
 
-    public static RouteReply TooLarge(RouteDeclaration route, long limit) =>
-        Of(413, $"the body of a request to '{route.Name}' may have at most {limit} bytes"
-            + (route.MaxBodyBytes is null ? ", because the route does not declare a size for uploads" : ""));
+    public static RouteReply TooLarge(RouteDeclaration route, long limit)
+    {
+        var advice = route.MaxBodyBytes switch
+        {
+            null => "; for more, the module must declare the route with max_body_bytes, and read the body as a stream",
+            { } declared when declared > limit => ", because the module's runtime cannot receive a stream",
+            _ => $"; for more, the module must raise max_body_bytes of this {(route.Mount is null ? "route" : "mount")}",
+        };
+        return Of(413, $"the body of a request to '{route.Mount?.Declared ?? route.Name}' may have at most {limit} bytes{advice}");
+    }
 
     /// <summary>A handler that copies its stream would otherwise store the tail of a resumed upload as the whole file.</summary>
     public static RouteReply? RefuseUndeclaredBody(RouteDeclaration route, ForwardedRequest request) =>

@@ -19,6 +19,10 @@ internal static partial class DenialReader
     private const RegexOptions Plain = RegexOptions.ExplicitCapture;
     private const string NoGrant = "no sandbox setting allows that";
 
+    // It is conditional, because such a call often fails before the module has declared its mounts.
+    private const string MountNote = ". If the module mounts this application, remove the call that starts its server instead, "
+        + "because that port would need no API key";
+
     /// <param name="folder">The module's own directory, which is also its working directory.</param>
     /// <param name="hasBroker">The manager changes the metadata of writable files for the module.</param>
     public static Denial? Find(string text, PluginSandbox sandbox, LandlockRules rules, string folder, bool hasBroker)
@@ -220,7 +224,7 @@ internal static partial class DenialReader
         var number = port?.ToString(CultureInfo.InvariantCulture) ?? "PORT";
         var target = port is null ? "this port" : $"port {number}";
         return isListening
-            ? new Denial($"listen on {target}", $"\"network\": {{\"listen\": [{number}]}}")
+            ? new Denial($"listen on {target}", $"\"network\": {{\"listen\": [{number}]}}", granted.IsEmpty ? MountNote : "")
             : new Denial(isLookup ? "look up host names" : $"connect to {target}", $"\"network\": {{\"connect\": [{number}]}}");
     }
 

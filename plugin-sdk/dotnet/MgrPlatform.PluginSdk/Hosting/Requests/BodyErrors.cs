@@ -9,7 +9,7 @@ internal static partial class BodyErrors
     {
         var parts = Parts().Match(error.Message);
         var text = parts.Groups["text"].Value;
-        var path = parts.Groups["path"] is { Success: true } found ? found.Value : "$";
+        var path = parts.Groups["path"] is { Success: true, Value: not "$" } found ? found.Value : "it";
         if (text.Contains("nullability annotation", StringComparison.Ordinal))
         {
             return $"{path} must not be null";

@@ -55,8 +55,10 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public CommitTime Commits { get; }
 
+    public bool HasMonitorSession => _env.Backend.HasMonitorSession;
+
     /// <summary>A manager's store is in the monitors, and a sidecar has its own.</summary>
-    public bool CanReachStore => _env.Options.IsSidecar || _env.Backend.HasMonitorSession;
+    public bool CanReachStore => _env.Options.IsSidecar || HasMonitorSession;
 
     /// <summary>A write is waiting for the end of a monitor outage, and so must the next run.</summary>
     public bool HasStalledWrite => !Writes.WhenDone.IsCompleted && !CanReachStore;

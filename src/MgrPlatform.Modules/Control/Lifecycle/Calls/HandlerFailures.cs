@@ -43,6 +43,7 @@ internal sealed class HandlerFailures(ModuleAccount account, ModuleLog log, Time
     /// <summary>A caller that repeats a failing request must not displace the rest of the log.</summary>
     private void Log(HandlerName handler, string text)
     {
+        handler = handler with { Requested = null }; // Otherwise each path that a client invents would have a limit of its own.
         lock (_limits)
         {
             var key = _limits.Count < MaxHandlers || _limits.ContainsKey(handler) ? handler : default;

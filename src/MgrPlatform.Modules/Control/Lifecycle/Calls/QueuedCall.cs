@@ -13,7 +13,10 @@ internal sealed record QueuedCall(string Method, string Name, Action<Utf8JsonWri
     // The protocol requires a number. This one exceeds the range of any runner's timer.
     private const int NoDeadline = int.MaxValue;
 
-    public HandlerName Handler => new(Method, Name);
+    public HandlerName Handler => new(Method, Name) { Requested = Requested };
+
+    /// <inheritdoc cref="HandlerName.Requested"/>
+    public string? Requested { get; init; }
 
     /// <summary>The body of an HTTP request.</summary>
     public MessageBody? Body { get; init; }

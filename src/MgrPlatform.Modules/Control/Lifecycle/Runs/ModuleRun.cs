@@ -290,7 +290,7 @@ internal sealed class ModuleRun
         {
             return cancellationToken.IsCancellationRequested
                 ? CallOutcome.Failed(Errno.Canceled, "the client cancelled the command")
-                : TimedOut(request, limit, "the command was still queued");
+                : TimedOut(request, limit, "was still queued", advice: "");
         }
         finally
         {
@@ -417,8 +417,8 @@ internal sealed class ModuleRun
             call.Abandon();
             LogOverdue(command);
             return TimedOut(
-                request, Limits.CommandDeadline,
-                $"the command is still running. Look for its stack in 'ceph module logs {_plugin.Name}'. "
+                request, Limits.CommandDeadline, "is still running",
+                $". Look for its stack in 'ceph module logs {_plugin.Name}'. "
                     + $"If it only needs more time, set the option mgr/{_plugin.Name}/command_deadline_s");
         }
         catch (OperationCanceledException)
@@ -443,7 +443,8 @@ internal sealed class ModuleRun
             Failures.Report(request.Handler, reason);
             return CallOutcome.Failed(
                 Errno.InputOutput,
-                $"module '{_plugin.Name}' exited while running '{request.Name}': {reason}; the command may have been partly applied");
+                $"module '{_plugin.Name}' exited while running '{request.Handler.Shown}': {reason}; "
+                    + "the command may have been partly applied");
         }
     }
 
@@ -462,9 +463,11 @@ internal sealed class ModuleRun
         return oldest is not null && _time.GetElapsedTime(oldest.Started) > deadline ? oldest : null;
     }
 
-    private CallOutcome TimedOut(QueuedCall request, TimeSpan limit, string detail)
+    private CallOutcome TimedOut(QueuedCall request, TimeSpan limit, string state, string advice)
     {
-        var text = $"module '{_plugin.Name}' did not respond to '{request.Name}' within {limit.TotalSeconds:0.#} s; {detail}";
+        const string Outage = ". The monitors cannot be reached, so the module may be waiting for them. Check 'ceph status'";
+        var text = $"module '{_plugin.Name}' did not respond to '{request.Handler.Shown}' within {limit.TotalSeconds:0.#} s; "
+            + $"the {(request.Body is null ? "command" : "request")} {state}{(Calls?.Agent.HasMonitorSession == false ? Outage : advice)}";
         Failures.ReportTimeout(request.Handler, text);
         return CallOutcome.Failed(Errno.TimedOut, text);
     }
