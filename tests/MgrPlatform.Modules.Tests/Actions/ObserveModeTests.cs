@@ -115,6 +115,7 @@ public sealed class ObserveModeTests : IAsyncDisposable
     [Theory]
     [InlineData("command 'watched change' by mgr.x.rest", true)]
     [InlineData("serve", false)]
+    [InlineData("route 'GET /a' by ops or route 'GE...", false)]
     public async Task A_gateway_command_fails_if_the_target_module_had_a_change_held_back(string trigger, bool fails)
     {
         await _host.RunAsync("watched", Declare(("watched change", "rw")), call =>

@@ -89,13 +89,26 @@ public sealed class RouteCallsTests : IAsyncLifetime
         Assert.Contains("\"call_routes\": true", denied.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_request_fails_if_its_changes_were_held_back()
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(10, 0)]
+    [InlineData(0, 2 * ActionRing.Capacity)]
+    public async Task A_request_fails_if_its_changes_were_held_back(int earlierRequests, int laterActions)
     {
+        for (var i = 0; i < earlierRequests; i++)
+        {
+            _ = _host.Get<ActionTriggers>().Begin("flaps", "route", "GET /events", $" by team{i}");
+        }
+
         _handler = call =>
         {
             var trigger = _host.Get<ActionTriggers>().Describe(_flaps, _flaps.Current!.Number, JsonElement.Parse("{}"));
             _host.Get<ActionLog>().Add("flaps", trigger, "osd out", ModuleAction.Observed);
+            for (var i = 0; i < laterActions; i++)
+            {
+                _host.Get<ActionLog>().Add("flaps", "serve", "osd set", ModuleAction.Observed);
+            }
+
             call.Reply("{}");
         };
 

@@ -106,7 +106,10 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
         {
             var count = (int)(actionLog.ObservedCount(module) - countBefore);
             var observed = count > 0 ? actionLog.Of(module).Where(static action => action.Result == ModuleAction.Observed) : [];
-            var held = observed.TakeLast(count).Count(action => action.Trigger.Contains(trigger, StringComparison.Ordinal));
+            var kept = observed.TakeLast(count).ToList();
+
+            // Entries that the log has dropped in the meantime may have been those of this request.
+            var held = count - kept.Count + kept.Count(action => ActionTriggers.MayInclude(action.Trigger, trigger));
             if (held > 0)
             {
                 throw NotMade(module, $"{held} change(s) were recorded and not sent");

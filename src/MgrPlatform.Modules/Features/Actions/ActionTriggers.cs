@@ -70,6 +70,11 @@ internal sealed class ActionTriggers(CallerSessions sessions, ModuleCommandTable
         return ModuleText.Cut(trigger, MaxTriggerLength);
     }
 
+    /// <summary>Whether a result of <see cref="Describe"/> names this work, or could have named it in the part that was cut off.</summary>
+    public static bool MayInclude(string trigger, string work) =>
+        trigger.Contains(work, StringComparison.Ordinal)
+        || (trigger.EndsWith("...", StringComparison.Ordinal) && trigger.Split(' ', 2)[0] == work.Split(' ', 2)[0]);
+
     private static string? Notification(ModuleRun run) => run.Notifications.Oldest() is { } oldest ? $"notification {oldest.Type}" : null;
 
     /// <param name="session">0 for the oldest of the module's commands.</param>
