@@ -13,7 +13,12 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
 {
     private const int Osds = 6;
     private const string RookModulePath = "/usr/share/ceph/mgr-rook";
+
+    // The autoscaler still runs and computes its targets. If it acted on them, the managers would handle new maps for many minutes.
+    private const string NoAutoscaling = "osd_pool_default_pg_autoscale_mode = off";
+
     private static readonly string[] RookModules = ["dashboard", "rook"];
+    private static readonly string LastOsdIsUp = $"ceph_osd_up{{ceph_daemon=\"osd.{Osds - 1}\"}} 1";
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private int _metricsPort;
@@ -24,6 +29,8 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
     public RealCluster Ceph => cluster;
 
     public ProcessTree Manager => new([_manager!.Id]);
+
+    private string Product => usesMgrp ? "mgrp" : "ceph-mgr";
 
     private string[] ExtraModules => cluster.Plan.ModulePath == RookModulePath ? RookModules : [];
 
@@ -38,7 +45,7 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
 
         var plan = new ClusterPlan(Installation.Release)
         {
-            Osds = Osds, HasManager = false, HasFileSystem = false, Options = ReleaseModules.ClassFolder,
+            Osds = Osds, HasManager = false, HasFileSystem = false, Options = $"{ReleaseModules.ClassFolder}\n{NoAutoscaling}",
             ModulePath = kubernetes is null ? "" : RookModulePath,
         };
         var cluster = await RealCluster.StartAsync(plan, CancellationToken.None);
@@ -90,7 +97,7 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
         await AskAsync("config set mgr mgr/prometheus/server_addr 127.0.0.1");
         await AskAsync($"config set mgr mgr/prometheus/server_port {_metricsPort}");
         await AskAsync("mgr module enable prometheus");
-        await Tool.UntilAsync(TryScrapeAsync, "/metrics has the OSDs");
+        await UntilPageAsync(_metricsPort, "metrics", LastOsdIsUp);
     }
 
     /// <summary>Enables dashboard, rook and prometheus, and returns when each has served a request.</summary>
@@ -108,11 +115,11 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
 
         await EnablePrometheusAsync();
         await cluster.UntilDoneAsync("orch ps", CancellationToken.None);
-        await Tool.UntilAsync(() => PageContainsAsync(port, "", "<cd-root"), "the dashboard serves its page");
+        await UntilPageAsync(port, "", "<cd-root");
     }
 
-    /// <returns>Whether the manager returned a page with the OSDs.</returns>
-    public Task<bool> TryScrapeAsync() => PageContainsAsync(_metricsPort, "metrics", $"ceph_osd_up{{ceph_daemon=\"osd.{Osds - 1}\"}} 1");
+    /// <summary>Throws unless the manager returns a page with the OSDs.</summary>
+    public Task ScrapeAsync() => RequirePageAsync(_metricsPort, "metrics", LastOsdIsUp);
 
     /// <summary>Throws if a module has failed, because the manager would then look cheaper than it is.</summary>
     /// <returns>The number of modules that are running.</returns>
@@ -122,9 +129,10 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
         var health = await AskAsync("health detail");
         if (health.Contains("MGR_", StringComparison.Ordinal))
         {
-            throw new InvalidOperationException($"{(usesMgrp ? "mgrp" : "ceph-mgr")} is not healthy: {health}");
+            throw new InvalidOperationException($"{Product} is not healthy: {health}");
         }
 
+        await RequireUnchangedPoolsAsync();
         var listing = JsonElement.Parse(await AskAsync("mgr module ls -f json"));
         var modules = listing.GetProperty("always_on_modules").EnumerateArray()
             .Concat(listing.GetProperty("enabled_modules").EnumerateArray())
@@ -151,6 +159,18 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
         await cluster.DisposeAsync();
     }
 
+    private async Task RequireUnchangedPoolsAsync()
+    {
+        foreach (var pool in JsonElement.Parse(await AskAsync("osd pool ls detail -f json")).EnumerateArray())
+        {
+            if (pool.GetProperty("pg_autoscale_mode").GetString() != "off"
+                || pool.GetProperty("pg_num").GetInt32() != pool.GetProperty("pg_num_target").GetInt32())
+            {
+                throw new InvalidOperationException($"the PG count of a pool may have changed during the measurement: {pool}");
+            }
+        }
+    }
+
     private ProcessStartInfo MgrpCommand(string data, string keyring)
     {
         var folders = Installation.ModuleFiles().Where(static name => !Path.HasExtension(name));
@@ -167,18 +187,31 @@ internal sealed class SmallCluster(RealCluster cluster, bool usesMgrp) : IAsyncD
         ]);
     }
 
-    private async Task<bool> PageContainsAsync(int port, string path, string text)
+    private async Task RequirePageAsync(int port, string path, string text)
     {
+        string page;
         try
         {
-            var page = await _http.GetStringAsync(new Uri($"http://127.0.0.1:{port}/{path}"));
-            return page.Contains(text, StringComparison.Ordinal);
+            page = await _http.GetStringAsync(new Uri($"http://127.0.0.1:{port}/{path}"));
         }
-        catch (HttpRequestException)
+        catch (HttpRequestException error)
         {
-            return false;
+            throw new InvalidOperationException($"{Product} did not serve /{path}: {error.Message}", error);
+        }
+
+        if (!page.Contains(text, StringComparison.Ordinal))
+        {
+            throw new InvalidOperationException($"the page /{path} of {Product} lacks '{text}'");
         }
     }
+
+    private Task UntilPageAsync(int port, string path, string text) => Tool.UntilAsync(
+        async () =>
+        {
+            await RequirePageAsync(port, path, text);
+            return true;
+        },
+        $"{Product} serves /{path}");
 
     private Task<string> AskAsync(string command) => cluster.AskAsync(command, CancellationToken.None);
 }

@@ -60,10 +60,7 @@ internal sealed class SmallManagers(bool withRook) : IBenchmark
         using var timer = new PeriodicTimer(ScrapeInterval);
         while (await Task.WhenAny(cost, timer.WaitForNextTickAsync().AsTask()) != cost)
         {
-            if (!await cluster.TryScrapeAsync())
-            {
-                throw new InvalidOperationException("a scrape of /metrics failed, or lacked the OSDs");
-            }
+            await cluster.ScrapeAsync();
         }
 
         return await cost;
