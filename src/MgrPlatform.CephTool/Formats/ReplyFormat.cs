@@ -44,7 +44,7 @@ public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, st
 
     /// <summary>Converts a reply's output to the bytes that are printed.</summary>
     /// <param name="note">A line for stderr, or empty.</param>
-    /// <exception cref="CommandLineException">The template is invalid or fails to render.</exception>
+    /// <exception cref="CommandLineException">The template fails to render. The message states that the command has run.</exception>
     internal ReadOnlyMemory<byte> Render(ReadOnlyMemory<byte> output, out string note)
     {
         note = "";
@@ -71,14 +71,15 @@ public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, st
     /// <summary>A syntax error must be found before the command is sent, because the command may change the cluster.</summary>
     private static string Checked(string template)
     {
-        WaitFor(ScribanTemplate.CheckAsync(template));
+        WaitFor(ScribanTemplate.CheckAsync(template), context: "");
         return template;
     }
 
-    private static string Scriban(string template, JsonElement reply) =>
-        WaitFor(ScribanTemplate.RenderAsync(template, reply, TimeSpan.FromSeconds(30), 2L << 30)).Result;
+    private static string Scriban(string template, JsonElement reply) => WaitFor(
+        ScribanTemplate.RenderAsync(template, reply, TimeSpan.FromSeconds(30), 2L << 30),
+        context: "the command has run and succeeded, but its output could not be formatted: ").Result;
 
-    private static T WaitFor<T>(T work)
+    private static T WaitFor<T>(T work, string context)
         where T : Task
     {
         try
@@ -88,7 +89,7 @@ public sealed record ReplyFormat(string? Requested, ReplyRendering Rendering, st
         }
         catch (CommandException error)
         {
-            throw new CommandLineException($"ceph: {error.Message}");
+            throw new CommandLineException($"ceph: {context}{error.Message}");
         }
     }
 

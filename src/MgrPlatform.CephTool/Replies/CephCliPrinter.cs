@@ -27,7 +27,18 @@ internal sealed class CephCliPrinter(ReplyFormat format, ReplyFile? file, Stream
     public async Task<int> PrintAsync(CommandResult result, string? name, CancellationToken cancellationToken)
     {
         var note = "";
-        var output = result.IsSuccess ? format.Render(result.Output, out note) : result.Output;
+        ReadOnlyMemory<byte> output;
+        try
+        {
+            output = result.IsSuccess ? format.Render(result.Output, out note) : result.Output;
+        }
+        catch (CommandLineException error) when (name is not null)
+        {
+            // The message states that the command has run, so the remaining daemons must still get it.
+            stderr.WriteLine($"{name}: {error.Message}");
+            return error.ExitCode;
+        }
+
         if (file is not null)
         {
             file.Write(output, result.IsSuccess);

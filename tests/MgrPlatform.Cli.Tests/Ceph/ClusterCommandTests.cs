@@ -180,6 +180,18 @@ public sealed class ClusterCommandTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_template_that_fails_for_one_daemon_does_not_keep_the_command_from_the_others()
+    {
+        _cluster.Replies["""{"prefix":"osd ls","format":"json"}"""] = CommandResult.Success("[0,2]");
+        _cluster.Replies["""{"prefix":"version","format":"json"}"""] = CommandResult.Success("{}\n");
+
+        var code = await RunAsync("tell", "osd.*", "version", "-f", "scriban={{ a.b }}");
+
+        Assert.Equal((2, ""), (code, Output));
+        Assert.Matches(@"^osd\.0: .*the command has run.*\nosd\.2: .*the command has run.*\n$", _stderr.ToString());
+    }
+
+    [Fact]
     public async Task A_log_is_filtered_by_its_channel()
     {
         _cluster.Log = [("cluster", "one"), ("audit", "two")];

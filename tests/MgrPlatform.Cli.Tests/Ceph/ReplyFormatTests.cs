@@ -73,6 +73,16 @@ public sealed class ReplyFormatTests
     }
 
     [Fact]
+    public void Only_an_error_while_rendering_states_that_the_command_has_run()
+    {
+        var early = Assert.Throws<CommandLineException>(() => ReplyFormat.Parse("scriban={{ for p in pools }}"));
+        var late = Assert.Throws<CommandLineException>(() => Render("scriban={{ a.b }}", "{}"));
+
+        Assert.StartsWith("ceph: template error: ", early.Message, StringComparison.Ordinal);
+        Assert.Matches("^ceph: the command has run and succeeded, .*: template error: .*a[.]b", late.Message);
+    }
+
+    [Fact]
     public void An_unknown_format_names_the_known_ones()
     {
         var error = Assert.Throws<CommandLineException>(() => ReplyFormat.Parse("toml"));
