@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using MgrPlatform.Cli.Plugins;
 using MgrPlatform.DevHost;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
@@ -7,7 +8,7 @@ using MgrPlatform.Modules.Runs.Packages;
 namespace MgrPlatform.Cli.Packages;
 
 /// <summary>Loads a new package on a temporary cluster, as <c>ceph module install</c> will. The module is not started.</summary>
-internal static class PackageLoadCheck
+internal static partial class PackageLoadCheck
 {
     /// <exception cref="CommandLineException">The package does not load.</exception>
     public static async Task RunAsync(string package, DevOptions options, GivenOption[] given, CancellationToken cancellationToken)
@@ -58,7 +59,8 @@ internal static class PackageLoadCheck
         {
             var advice = problem.Contains("SyntaxError", StringComparison.Ordinal)
                 ? "If the syntax needs the managers' newer interpreter, pass --no-check."
-                : $"{Advice(plugin)}\nIf only the managers have what it needs, pass --no-check.";
+                : MissingFile().IsMatch(problem) ? $"{DescribeContents(plugin)}\nIf only the managers have what it needs, pass --no-check."
+                : "Fix the error, or pass --no-check if the module can load only on the managers.";
             throw new CommandLineException(
                 $"the package of {plugin.Name} does not load, so it was not written: {problem}\n{advice}", ExitCode.Failure);
         }
@@ -66,10 +68,16 @@ internal static class PackageLoadCheck
         Console.Error.WriteLine($"mgrp: {plugin.Name}: warning: the module cannot run on this machine: {problem}");
     }
 
-    private static string Advice(Plugin plugin) => plugin.Language switch
+    private static string DescribeContents(Plugin plugin) => plugin.Language switch
     {
         PluginLanguage.Python => "A package has the libraries in requirements.txt, or else those in pyproject.toml. ",
         PluginLanguage.JavaScript => "A package has the \"dependencies\" of package.json, but not its \"devDependencies\". ",
         _ => "",
     } + $"Hidden files and those in {IgnoreFile.Name} are left out.";
+
+    /// <summary>How the runners and their languages report a library or a file that is missing.</summary>
+    [GeneratedRegex(
+        "ImportError|ModuleNotFoundError|not installed for|(?:File|Directory|Dll)NotFound|No such file|ENOENT|has none of"
+            + "|the entry .* is not in|Cannot find (?:module|package)|Could not (?:load file|find file|find a part)|Unable to load shared")]
+    private static partial Regex MissingFile();
 }

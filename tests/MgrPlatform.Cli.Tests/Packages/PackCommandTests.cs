@@ -50,22 +50,28 @@ public sealed class PackCommandTests
         var refused = await plugin.PackAsync();
 
         Assert.Equal(1, refused.ExitCode);
-        Assert.Matches(@"does not load, so it was not written: .*'word'.*hello/module\.py, line 1(?s).*--no-check", refused.Error);
+        Assert.Matches(@"does not load, so it was not written: .*'word'.*hello/module\.py, line 1(?s).*ignore.*--no-check", refused.Error);
         Assert.Empty(Directory.GetFiles(plugin.Parent));
         AssertPacked(plugin, await plugin.PackAsync("--no-check"));
     }
 
-    [Fact]
-    public async Task A_syntax_error_gets_no_advice_about_libraries()
+    [Theory]
+    [InlineData("python", "module.py", "def broken(:", "SyntaxError", false)]
+    [InlineData("python", "module.py", "mistyped()", "NameError", false)]
+    [InlineData("python", "module.py", "open(__file__ + '.data')", "FileNotFoundError", true)]
+    [InlineData("javascript", "index.mjs", "mistyped();", "mistyped is not defined", false)]
+    [InlineData("javascript", "index.mjs", "import 'absent';", "'absent'", true)]
+    public async Task Only_a_missing_library_or_file_gets_advice_about_what_is_packed(
+        string language, string file, string code, string problem, bool hasAdvice)
     {
-        using var plugin = new PluginFolder("python");
-        plugin.Write("module.py", "def broken(:\n");
+        using var plugin = new PluginFolder(language);
+        plugin.Write(file, code);
 
         var refused = await plugin.PackAsync();
 
         Assert.Equal(1, refused.ExitCode);
-        Assert.Contains("SyntaxError", refused.Error, StringComparison.Ordinal);
-        Assert.DoesNotContain("requirements.txt", refused.Error, StringComparison.Ordinal);
+        Assert.Contains(problem, refused.Error, StringComparison.Ordinal);
+        Assert.True(hasAdvice == refused.Error.Contains("A package has", StringComparison.Ordinal), refused.Error);
     }
 
     [Fact]
