@@ -16,6 +16,13 @@ public sealed partial class HealthAdviceTests
     }
 
     [Theory]
+    [InlineData("mon@")]
+    [InlineData("mgr@")]
+    public void A_command_that_names_the_unit_of_Ceph_also_names_that_of_mgrp(string unit) => Assert.All(
+        HealthCheckPage.Read().Where(check => check.Command.Contains($"ceph-{unit}", StringComparison.Ordinal)),
+        check => Assert.Contains($"mgrp-{unit}", check.Command, StringComparison.Ordinal));
+
+    [Theory]
     [InlineData("ceph osd unset noout")]
     [InlineData("ceph pg repair {pg}")]
     [InlineData("ceph pg {pg} mark_unfound_lost delete")]
@@ -28,7 +35,7 @@ public sealed partial class HealthAdviceTests
 
     private static bool OnlyReads(string line) => !line.Any(";&|>`$".Contains) && line.Split(' ') switch
     {
-        ["systemctl", "status", _] or ["df" or "iostat", ..] or ["ceph", "-s"] => true,
+        ["systemctl", "status", _, ..] or ["df" or "iostat", ..] or ["ceph", "-s"] => true,
         ["ceph", "pg", "{pg}", var command, ..] => CephCommandTable.Find("osd", command) is { AlwaysReads: true },
         ["ceph", .. var words] => LongestPrefixReads(words),
         _ => false,
