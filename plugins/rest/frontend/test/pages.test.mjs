@@ -18,6 +18,7 @@ testPage('planner', { plugins: 'plugins/rest/frontend/test/planner' }, async (pa
   await context.test('a thousand OSDs have a bar each, and unknown is not zero', async () => {
     await see(usage, '40 % to 90 %, 1 unknown');
     assert.deepEqual([await barCounts('path[fill]'), await barCounts('.unknown')], [[999, 999], [1, 1]]);
+    assert.equal(await usage.locator('.unknown').first().evaluate((path) => path.getBBox().width), 0, 'unknown is a line, and not a bar');
     const [before, after] = await usage.locator('path[fill]').evaluateAll((paths) => paths.map((path) => path.getBBox().height));
     assert.equal((0.9 * after / before).toFixed(2), '0.61', 'both panels have the same scale');
     assert.deepEqual(await summary.locator('b').allInnerTexts(), ['412 TiB', '688 TiB', '–', 'none']);
@@ -183,7 +184,7 @@ testPage('planner', { plugins: 'plugins/rest/frontend/test/planner' }, async (pa
 
       await go(page, 'pages/planner');
       await see(usage, '2 unknown');
-      assert.deepEqual(await usage.locator('.legend .faint').allInnerTexts(), ['2 unknown (grey)', '2 unknown (grey)']);
+      assert.deepEqual(await usage.locator('.legend .faint').allInnerTexts(), ['2 unknown (dotted)', '2 unknown (dotted)']);
       assert.deepEqual([await barCounts('path[fill]'), await barCounts('.unknown')], [[0, 0], [2, 2]]);
     } finally {
       await page.unrouteAll();

@@ -55,7 +55,7 @@ function summaryOf(series: Series, format: Format): string {
   const known = knownOf(series);
   const unknown = series.values.length - known.length;
   const range = known.length > 0 ? [`${format(least(known))} to ${format(most(known))}`] : [];
-  return [...range, ...(unknown > 0 ? [`${count(unknown)} unknown (grey)`] : [])].join(', ');
+  return [...range, ...(unknown > 0 ? [`${count(unknown)} unknown (dotted)`] : [])].join(', ');
 }
 
 /** How many values have reached each limit, and no higher one. */
@@ -85,7 +85,8 @@ function Panel({ labels, downs, series, marks, format, width, selected, onSelect
       excesses: limits.map((limit) => ({ mood: LEVEL_MOODS[limit.level], path: partAbove(limit) })),
       known: values.map((value, row) => (value === null || downs[row] ? '' : box(row, y(0), y(value)))).join(''),
       offline: values.map((value, row) => (value !== null && downs[row] ? box(row, y(0), y(value)) : '')).join(''),
-      unknown: values.map((value, row) => (value === null ? box(row, TOP, TOP + HEIGHT) : '')).join(''),
+      // A filled shape would read as a value, and an empty slot as zero.
+      unknown: values.map((value, row) => (value === null ? `M${middleOf(row) + offset + bar / 2} ${TOP}v${HEIGHT}` : '')).join(''),
     };
   }), [labels, width]);
   const downRows = [...downs.keys()].filter((row) => downs[row]);
