@@ -28,16 +28,6 @@ net() {
 portable=(dotnet "$PWD/artifacts/packaging/bin/MgrPlatform.Cli/release/mgrp.dll")
 mgrp() { "${portable[@]}" "$@"; }
 
-# The first block of that kind in a guide.
-block() { awk -v start="\`\`\`$2" '$0 == start { on = 1; next } on && /^```/ { exit } on' "docs/start/$1.md"; }
-
-# example NAME GUIDE KIND FILE
-example() {
-  mkdir -p "$work/examples/$1"
-  block "$2" json > "$work/examples/$1/plugin.json"
-  block "$2" "$3" > "$work/examples/$1/$4"
-}
-
 # Only the tracked files, without what a build or 'mgrp module sdk' has left there.
 copy_examples() {
   mkdir -p "$1"
@@ -48,7 +38,6 @@ index() {
   [ ! -d "$work/index" ] || return 0
   say "the index of the bundled modules and the examples"
   net build src/MgrPlatform.Cli
-  example counting python python module.py
   copy_examples "$work/examples"
   cp -r --no-preserve=mode artifacts/packaging/bin/MgrPlatform.Cli/release/plugins/* "$work/examples"
   cp -rT "$work/notices/modules" "$work/examples"

@@ -13,7 +13,7 @@ dotnet tool install mgrp --tool-path tool --source "$packages" --prerelease
 has_notices tool/.store/mgrp/*/mgrp/*/NOTICE
 dev_up mgrp
 says 'fsstatus +python +running.*rest +dotnet +running.*webhook +javascript +running' mgrp ceph module ls
-says counting mgrp ceph module search
+says osd_flaps mgrp ceph module search
 dev_down
 
 manifest() {

@@ -72,15 +72,14 @@ logrotate --debug /etc/logrotate.d/mgrp 2> /dev/null
 
 step "modules with dependencies, and those of the index"
 for package in /shared/*.mgrp; do says 'and runs' mgrp ceph module install -i "$package"; done
-for module in osd_flaps counting fsstatus rest webhook; do says 'and runs' mgrp ceph module install $module; done
+for module in osd_flaps fsstatus rest webhook; do says 'and runs' mgrp ceph module install $module; done
 mgrp ceph mgr fail
 soon says '"available": true' mgrp ceph mgr stat
 says '^it-works$' mgrp ceph with pip
 says '^1m$' mgrp ceph with npm
 says '^1.2.0$' mgrp ceph with nuget
 mgrp ceph osd flaps
-says '^3$' mgrp ceph osd count
-for module in with_{pip,npm,nuget} osd_flaps counting fsstatus rest webhook; do mgrp ceph module remove "$module"; done
+for module in with_{pip,npm,nuget} osd_flaps fsstatus rest webhook; do mgrp ceph module remove "$module"; done
 dev_down
 
 step "downgrade, removal, purge"
