@@ -19,7 +19,7 @@ public sealed class DeploymentTests
 
     [Fact]
     [Trait("matrix", "full")]
-    public async Task Each_package_has_the_licenses_of_what_it_contains()
+    public async Task Each_package_has_its_README_and_the_licenses_of_what_it_contains()
     {
         Need("rpmbuild");
         await ShellScript.RunAsync("tests/assets/packaging/notices.sh", BuiltPackages.Require());

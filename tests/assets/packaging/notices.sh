@@ -1,6 +1,6 @@
 #!/bin/bash
 # notices.sh PACKAGES: the checksums match, and each package's NOTICE covers the third-party software that its files reveal.
-# The checksums include the index, and each module in it has the project's license.
+# The checksums include the index, and each module in it has the project's license. A package for NuGet, npm or pip has a README.
 # shellcheck source=steps.sh
 . "$(dirname "$0")/steps.sh"
 packages=$(realpath "$1")
@@ -52,6 +52,19 @@ check() {
   fails grep '<year>' "$notice"
 }
 
+# A registry shows the README without the repository, so a relative link would be dead.
+check_readme() {
+  local readme
+  case $1 in
+    *.nupkg) says '<readme>README.md</readme>' cat ./*.nuspec; readme=README.md ;;
+    *.tgz) readme=package/README.md ;;
+    *.whl) readme=$(echo ./*.dist-info/METADATA) ;;
+    *) return 0 ;;
+  esac
+  says '## Example.*## Manual' cat "$readme"
+  fails grep -P '\]\((?!https://)' "$readme"
+}
+
 cd "$packages"
 sha256sum --check --ignore-missing SHA256SUMS
 for file in index/*; do says index/ grep -Fx "$(sha256sum "$file")" SHA256SUMS; done
@@ -62,6 +75,7 @@ for package in "$packages"/{*.tar.gz,mgrp_*.deb,mgrp-[0-9]*.rpm,*.nupkg,*.tgz,*.
   cd "$work/files"
   unpack "$package"
   check "$package"
+  check_readme "$package"
   [[ $package != *.mgrp ]] || says 'Apache License' find . -maxdepth 2 -name LICENSE -exec cat {} +
   cd "$work"
   rm -rf files
