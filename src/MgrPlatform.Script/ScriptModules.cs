@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using Acornima;
+using Acornima.Ast;
 using Jint;
 using Jint.Native;
 using Jint.Native.Json;
@@ -9,6 +10,7 @@ using Jint.Runtime;
 using Jint.Runtime.Interop;
 using Jint.Runtime.Modules;
 using MgrPlatform.Script.Bindings;
+using Module = Jint.Runtime.Modules.Module;
 
 namespace MgrPlatform.Script;
 
@@ -23,6 +25,8 @@ internal sealed class ScriptModules(ScriptRun run) : IModuleLoader
         new() { ParsingOptions = new ScriptParsingOptions { CompileRegex = false } };
 
     private readonly Dictionary<string, JsObject> _required = [];
+    private readonly Dictionary<string, (Module Module, string[] StaticImports)> _esModules = [];
+    private readonly HashSet<string> _dynamicImports = [];
 
     private Engine Engine => run.Engine;
 
@@ -46,15 +50,44 @@ internal sealed class ScriptModules(ScriptRun run) : IModuleLoader
         return module.Get("exports");
     }
 
-    public ResolvedSpecifier Resolve(string? referencingModuleLocation, ModuleRequest moduleRequest) => new(
-        moduleRequest, Find(moduleRequest.Specifier, referencingModuleLocation ?? "/.", "import"), null, SpecifierType.Bare);
+    /// <summary>
+    /// Returns the engine's own promises for the ES modules that <c>import()</c> has run since the last call. If such a module throws,
+    /// Jint passes the error on to <c>import()</c>, but also reports its own promise as an unhandled rejection.
+    /// The engine must have no pending tasks.
+    /// </summary>
+    public JsValue[] TakeEvaluations()
+    {
+        if (_dynamicImports.Count == 0)
+        {
+            return [];
+        }
+
+        string[] files = [.. _dynamicImports.Where(_esModules.ContainsKey)];
+        _dynamicImports.Clear();
+        return [.. files.Select(file => FindEvaluation(_esModules[file].Module)).OfType<JsValue>()];
+    }
+
+    public ResolvedSpecifier Resolve(string? referencingModuleLocation, ModuleRequest moduleRequest)
+    {
+        var from = referencingModuleLocation ?? "/.";
+        var file = Find(moduleRequest.Specifier, from, "import");
+        if (!(_esModules.TryGetValue(from, out var importer) && importer.StaticImports.Contains(moduleRequest.Specifier)))
+        {
+            _dynamicImports.Add(file);
+        }
+
+        return new ResolvedSpecifier(moduleRequest, file, null, SpecifierType.Bare);
+    }
 
     public Module LoadModule(Engine engine, ResolvedSpecifier resolved)
     {
         var file = resolved.Key;
         if (ModuleResolver.IsEsModule(file))
         {
-            return ModuleFactory.BuildSourceTextModule(engine, Parse(file, text => Engine.PrepareModule(WithoutTypes(text, file), file)));
+            var prepared = Parse(file, text => Engine.PrepareModule(WithoutTypes(text, file), file));
+            var module = ModuleFactory.BuildSourceTextModule(engine, prepared);
+            _esModules[file] = (module, [.. prepared.Program!.Body.Select(FindImported).OfType<string>()]);
+            return module;
         }
 
         // Run the CommonJS module now, because its export names are known only afterwards.
@@ -65,6 +98,26 @@ internal sealed class ScriptModules(ScriptRun run) : IModuleLoader
             .Select(static (name, i) => $"const _{i} = all[{Quote(name)}]; export {{ _{i} as {Quote(name)} }};");
         return ModuleFactory.BuildSourceTextModule(
             engine, resolved, $"const all = globalThis['{Handover}']({Quote(file)}); export default all; {string.Concat(named)}");
+    }
+
+    private static string? FindImported(Statement statement) => statement switch
+    {
+        ImportDeclaration import => import.Source.Value,
+        ExportAllDeclaration export => export.Source.Value,
+        ExportNamedDeclaration export => export.Source?.Value,
+        _ => null,
+    };
+
+    private static JsValue? FindEvaluation(Module module)
+    {
+        try
+        {
+            return module.Evaluate(); // It has already run, so this only returns the promise of that run.
+        }
+        catch (InvalidOperationException)
+        {
+            return null; // It could not be linked, so it has not run.
+        }
     }
 
     private static string Quote(string text) => $"\"{JsonEncodedText.Encode(text)}\"";

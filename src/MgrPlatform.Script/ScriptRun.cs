@@ -19,12 +19,14 @@ public sealed class ScriptRun
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly OrderedDictionary<JsValue, JsValue> _rejected = new(ReferenceEqualityComparer.Instance);
     private readonly StackSampler _sampler;
+    private readonly ScriptModules _modules;
     private JsValue _globals = JsValue.Undefined;
 
     private ScriptRun(ScriptOptions options)
     {
         Options = options;
         _sampler = new StackSampler(this);
+        _modules = new ScriptModules(this);
     }
 
     /// <summary>Completes as soon as an exit is requested, possibly before the thread has stopped.</summary>
@@ -77,8 +79,7 @@ public sealed class ScriptRun
     {
         try
         {
-            var modules = new ScriptModules(this);
-            using var engine = Engine = new Engine(options => Configure(options, modules));
+            using var engine = Engine = new Engine(Configure);
             engine.Advanced.PromiseRejectionTracker += (_, rejection) =>
             {
                 _rejected.Remove(rejection.Promise);
@@ -87,8 +88,8 @@ public sealed class ScriptRun
                     _rejected[rejection.Promise] = rejection.Value ?? JsValue.Undefined;
                 }
             };
-            _globals = modules.Require(ModuleResolver.BuiltIn + "globals");
-            Turn(() => modules.Require(Path.Combine(Options.Sdk, "lib", "main.js")).Get("main").Call());
+            _globals = _modules.Require(ModuleResolver.BuiltIn + "globals");
+            Turn(() => _modules.Require(Path.Combine(Options.Sdk, "lib", "main.js")).Get("main").Call());
             while (!Stopping.IsCancellationRequested)
             {
                 Turn(Loop.Take());
@@ -114,9 +115,9 @@ public sealed class ScriptRun
         }
     }
 
-    private void Configure(Options options, ScriptModules modules)
+    private void Configure(Options options)
     {
-        options.EnableModules(modules).CancellationToken(Stopping).UseHostFactory(static _ => new ImportMeta());
+        options.EnableModules(_modules).CancellationToken(Stopping).UseHostFactory(static _ => new ImportMeta());
         options.Constraint(_sampler);
         options.Host.JobCallbacks = Flow;
         options.AgentCanSuspend = false; // Atomics.wait could not be interrupted.
@@ -142,6 +143,11 @@ public sealed class ScriptRun
         }
 
         Engine.Advanced.ProcessTasks();
+        foreach (var evaluation in _modules.TakeEvaluations())
+        {
+            _rejected.Remove(evaluation);
+        }
+
         while (_rejected.Count > 0)
         {
             var reason = _rejected.GetAt(0).Value;

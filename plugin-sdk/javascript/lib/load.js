@@ -42,10 +42,23 @@ function pickExport(exported) {
   return pickExport(exported.node ?? exported.import ?? exported.require ?? exported.default);
 }
 
+/**
+ * Jint calls an import ambiguous also if the name is not exported at all, which is the usual cause.
+ * @param {any} error @returns {never}
+ */
+function explainMissingExport(error) {
+  const name = error instanceof SyntaxError && /^Ambiguous import statement for identifier:? (.+)$/.exec(error.message)?.[1];
+  if (name) {
+    error.message = `an imported module has no export named '${name}', or gets it from two 'export *' statements. `
+      + `This module runs on Jint, whose built-in modules have fewer exports than those of Node.js${process.env.MGRP_JINT_REASON ?? ''}`;
+  }
+  throw error;
+}
+
 /** Loads a plugin and gives its definition: what `defineModule` returned, or a class that extends `MgrModule`. */
 async function loadDefinition(folder, entry, className) {
   const file = entryOf(folder, entry);
-  const exported = await import(pathToFileURL(file).href);
+  const exported = await import(pathToFileURL(file).href).catch(explainMissingExport);
   // Node.js would write the bytecode at its exit, but a run that only declares itself is killed. Jint has no such cache.
   process.getBuiltinModule?.('node:module').flushCompileCache();
   const candidates = className

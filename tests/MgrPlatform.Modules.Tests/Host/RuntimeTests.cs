@@ -228,9 +228,12 @@ public sealed class RuntimeTests
     [InlineData("import { open, rm } from 'node:fs/promises';", "open")]
     [InlineData("const { pipeline } = require('stream');", "pipeline")]
     [InlineData("request.stream.pipe(file);", "request.stream.pipe")]
+    [InlineData("export default defineModule({ mounts: { '/app': { listener } } });", "mounts")]
+    [InlineData("  static mounts = {\n    '/app': { listener },", "mounts")]
+    [InlineData("const usage = { mounts: { cephfs: 2 } }, mounts = [];", null)]
     [InlineData("for await (const chunk of request.stream) { breaker.open(new EventStream(chunk)); }", null)]
     [InlineData("import { open } from './door.js'; import { rm } from 'node:fs/promises';", null)]
-    public void A_stream_that_Jint_lacks_is_reported(string code, string? name)
+    public void A_stream_or_mount_that_Jint_lacks_is_reported(string code, string? name)
     {
         var plugins = Directory.CreateTempSubdirectory("mgrp-").FullName;
         TestModules.Copy("greeter_js", plugins);

@@ -45,10 +45,11 @@ public static partial class JintAdvice
     [GeneratedRegex("""\b(?:from|import|require)\s*\(?['"](?<name>[^'"]+)['"]""")]
     private static partial Regex Import();
 
-    /// <summary>Servers, and the streams and files that a route could use. Jint has their modules, but not these members.</summary>
+    /// <summary>Servers, mounted applications, and the streams and files that a route could use. No import reveals these.</summary>
     [GeneratedRegex(
         """
         \b(?<name>createServer|createReadStream|createWriteStream|openAsBlob|Readable\.from|ReadableStream\.from)\(
+        | \b(?<name>mounts)\s*[:=]\s*\{\s*(?:['"]/|$)
         | \bnew\s+(?<name>Readable|PassThrough|Transform|ReadableStream|TransformStream|Blob)\(
         | \b(?<name>(?:fs|promises)\.open|request\.stream\.(?:pipe|on|once|read|toArray))\(
         | \b(?<name>open|pipeline)\b (?=[\w\s,]*\}\s*(?:from|=\s*require\()\s*['"](?:node:)?(?:fs|stream)(?:/promises)?['"])
