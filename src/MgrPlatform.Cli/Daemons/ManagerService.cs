@@ -41,8 +41,19 @@ internal static class ManagerService
     {
         var verbosity = new LogVerbosity(level);
         using var loggers = new LoggerFactory([log], LogFilter.Of(verbosity));
+        var name = $"{options.Configuration.Name}";
+        var marker = new RunMarker(options.StateDirectory, name, loggers.CreateLogger<RunMarker>());
+
+        // The admin socket reveals a second instance too, but only after authentication, and only if its directory exists.
+        if (marker.FindRunning() is { } other)
+        {
+            throw new CommandLineException(
+                $"{name} is already running in {options.StateDirectory} ({other}); stop it, or use another ID and directory",
+                ExitCode.Failure);
+        }
+
         return await DaemonHost.RunAsync(
-            new RunMarker(options.StateDirectory, $"{options.Configuration.Name}", loggers.CreateLogger<RunMarker>()),
+            marker,
             (notices, stopping) => ServeAsync(options with { Verbosity = verbosity }, address, loggers, notices, stopping),
             cancellationToken);
     }

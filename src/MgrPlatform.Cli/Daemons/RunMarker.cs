@@ -30,6 +30,19 @@ internal sealed partial class RunMarker(string directory, string daemon, ILogger
     private string? _reported;
     private bool _isAttempted;
 
+    /// <summary>Returns the details of another process that runs this daemon in this directory; null if none is known.</summary>
+    public string? FindRunning()
+    {
+        string? details = null;
+        if (Directory.Exists(directory))
+        {
+            // Details are written only after the lock is taken, so a file system without locks cannot make a dead run look alive.
+            Try(() => details = ReadMarkers().FirstOrDefault(static marker => marker is { IsLocked: true, Details: not null })?.Details);
+        }
+
+        return details;
+    }
+
     /// <summary>Logs a warning if the last run left its marker, and marks this run.</summary>
     public void Start()
     {
@@ -82,20 +95,15 @@ internal sealed partial class RunMarker(string directory, string daemon, ILogger
         }
     }
 
-    /// <summary>Reads a marker whose process is gone; returns null if the process still runs.</summary>
-    private static Leftover? FindLeftover(string path)
+    private static Marker? Read(string path)
     {
         try
         {
             using var file = UntrustedFile.OpenRead(path);
-            if (!FileLock.TryLock(file.SafeFileHandle))
-            {
-                return null;
-            }
-
+            var isLocked = !FileLock.TryLock(file.SafeFileHandle);
             var content = new byte[MaxBytes];
             var length = file.ReadAtLeast(content, MaxBytes, throwOnEndOfStream: false);
-            return new Leftover(path, File.GetLastWriteTimeUtc(file.SafeFileHandle), Describe(content.AsSpan(0, length)));
+            return new Marker(path, isLocked, File.GetLastWriteTimeUtc(file.SafeFileHandle), Describe(content.AsSpan(0, length)));
         }
         catch (IOException)
         {
@@ -125,13 +133,15 @@ internal sealed partial class RunMarker(string directory, string daemon, ILogger
         removal.Join(RemovalTimeout);
     }
 
+    /// <summary>The length of the name tells the markers of mgr.x from those of mgr.x.y.</summary>
+    private IEnumerable<Marker> ReadMarkers() => Directory.GetFiles(directory, "*" + Extension)
+        .Where(path => Path.GetFileName(path) is var name
+            && name.Length == _name.Length && name.StartsWith($"{daemon}.", StringComparison.Ordinal))
+        .Select(Read).OfType<Marker>();
+
     private void ReportLastRun()
     {
-        // The length tells the markers of mgr.x from those of mgr.x.y.
-        var leftovers = Directory.GetFiles(directory, "*" + Extension)
-            .Where(path => Path.GetFileName(path) is var name
-                && name.Length == _name.Length && name.StartsWith($"{daemon}.", StringComparison.Ordinal))
-            .Select(FindLeftover).OfType<Leftover>().OrderByDescending(static leftover => leftover.Written).ToList();
+        var leftovers = ReadMarkers().Where(static marker => !marker.IsLocked).OrderByDescending(static marker => marker.Written).ToList();
         if (leftovers is [var last, .. var older])
         {
             LogUncleanStop(logger, $"{daemon}, {last.Details ?? "no details"}");
@@ -178,5 +188,5 @@ internal sealed partial class RunMarker(string directory, string daemon, ILogger
         }
     }
 
-    private sealed record Leftover(string Path, DateTime Written, string? Details);
+    private sealed record Marker(string Path, bool IsLocked, DateTime Written, string? Details);
 }

@@ -85,6 +85,19 @@ public sealed class UncleanStopTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_second_manager_with_the_same_ID_and_directory_is_refused_while_the_monitor_is_down()
+    {
+        await StartClusterAsync("x");
+        var first = await StartAsync(Manager);
+        await _daemons[0].StopAsync("KILL", 137);
+
+        var refusal = await RunAsync(Manager, 1);
+
+        Assert.Matches($@"mgr\.x is already running in .*/data \(pid {first.Id},", refusal);
+        Assert.Single(Directory.GetFiles($"{_folder}/data", Markers));
+    }
+
+    [Fact]
     public async Task Managers_that_share_a_directory_report_only_their_own_runs()
     {
         await StartClusterAsync("x", "x.y");
