@@ -138,7 +138,7 @@ public sealed class ApplyCommandTests : IAsyncDisposable
 
         _site.Pack("status", "1");
         await AssertRefusedAsync(":4: status is always on", "greet: {mode: observe}", "status: {file: status-1.mgrp, enabled: false}");
-        await _site.CephAsync("module install -i status-1.mgrp --no-enable");
+        await _site.CephAsync("module install -i status-1.mgrp --option country=se"); // It is always on, so it starts at once.
         await AssertRefusedAsync(":4: status is always on", "greet: {mode: observe}", "status: {enabled: false}");
         await AssertRefusedAsync("the file has it disabled", "greet: {file: greet-1.10.mgrp, enabled: false}", Dependent);
         _site.Pack("greet", "1.9.1");
