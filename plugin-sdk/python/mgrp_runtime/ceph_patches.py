@@ -97,6 +97,9 @@ def apply(cls: Any) -> None:
         balancer_pgs.apply(cls)
     elif ceph_name in ("dashboard", "prometheus", "restful"):
         idle_memory.free_large_blocks_at_once()
+    if ceph_name == "dashboard":
+        from . import dashboard_options
+        dashboard_options.apply()
     base = getattr(sys.modules.get("mgr_module"), "MgrModule", None)
     sdk = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
     if base is None or base.__init__.__code__.co_filename.startswith(sdk):

@@ -39,6 +39,12 @@ internal sealed class ModuleDescriber(ModuleAgent agent, HostEnvironment env, Ag
         }
 
         await shared.Launcher.DescribeGate.WaitAsync(cancellationToken);
+        if (!isUrgent && agent is { IsUnknown: false, IsUnverified: false })
+        {
+            shared.Launcher.DescribeGate.Release(); // It was inspected or enabled during that wait.
+            return agent.KnownProblem is { Length: > 0 } known ? known : null;
+        }
+
         ModuleDeclarations? declarations = null; // Remains null if a later attempt may succeed.
         string? problem = null;
         try
