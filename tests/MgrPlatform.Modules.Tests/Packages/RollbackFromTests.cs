@@ -22,6 +22,22 @@ public sealed class RollbackFromTests
     }
 
     [Fact]
+    public async Task A_package_that_reuses_the_number_of_the_kept_version_is_never_confused_with_it()
+    {
+        await using var host = await StartAsync();
+        var failing = host.Package("1.0.0", more: "def serve(self): 1 / 0");
+        await host.RefusesAsync("module upgrade --watch-seconds 600", failing, "2.0.0 was restored");
+        Assert.Matches("from 2.0.0 to 1.0.0 and runs", await host.AskAsync("module rollback hello --from 2.0.0"));
+
+        await host.AskAsync("module upgrade", host.Package("2.0.0"));
+        await host.AskAsync("module upgrade", host.Package("1.0.0", more: "@CLIReadCommand('b')\n    def b(self): return 0, 'yes', ''"));
+        await host.AskAsync("module upgrade", host.Package("3.0.0"));
+        await host.AskAsync("module rollback hello --from 3.0.0");
+
+        Assert.Equal("yes", await host.AskAsync("b"));
+    }
+
+    [Fact]
     public async Task After_an_automatic_rollback_only_naming_the_restored_version_goes_further_back()
     {
         await using var host = await StartAsync();

@@ -58,7 +58,7 @@ internal sealed class PackageCommands(
         var result = await RunAsync(request, cancellationToken);
         var evictions =
             from old in before
-            where old.Name == named || (named is null && request.Prefix == "module install")
+            where old.Name == named || (named is null && request.Prefix is "module install" or "module upgrade")
             let now = StoreCopyRecord.Records.Find(env.Backend.Store, old.Name).Value
             from copy in now is null ? [] : old.Record.FindEvicted(now)
             select $"note: {old.Name}: {StoreCopies.DescribeEviction(copy)}";
