@@ -70,6 +70,17 @@ public sealed class StoredSampleTests
         Assert.Equal(records.Values.Single(), PackageRecords.Installations.Encode(record));
     }
 
+    [Fact]
+    public void Each_package_of_a_record_keeps_its_default_for_held_changes()
+    {
+        var records = Read("records-held-changes.json");
+
+        var record = new PackageRecords(KeySnapshot.Of(records)).Find("hello")!;
+
+        Assert.Equal([true, null], record.Packages.Select(static package => package.FailsHeldChanges));
+        Assert.Equal(records.Values.Single(), PackageRecords.Installations.Encode(record));
+    }
+
     /// <summary>The output of <c>config-key dump</c>.</summary>
     private static Dictionary<string, string> Read(string file) => JsonNode.Parse(File.ReadAllText($"{Folder}/{file}"))!.AsObject()
         .ToDictionary(static pair => pair.Key, static pair => (string)pair.Value!);
