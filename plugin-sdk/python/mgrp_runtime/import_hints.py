@@ -56,9 +56,15 @@ def explain_missing(package: str, folder: str) -> str:
         return ("'%s' is one of Ceph's manager modules, not a Python package; install Ceph's modules on this host, "
                 "or add their directory to the plugin paths" % package)
     missing = "the Python package '%s' is not installed for %s" % (package, sys.executable)
+    install = "run 'pip install -t site-packages -r requirements.txt' in " + folder
     if os.path.exists(os.path.join(folder, "requirements.txt")):
-        hint = missing + "; if requirements.txt provides it, run 'pip install -t site-packages -r requirements.txt' in " + folder
+        hint = "%s; if requirements.txt provides it, %s" % (missing, install)
         return hint + "; otherwise " + _system_remedy(package) if package in _SYSTEM_PACKAGES else hint
+    if os.path.exists(os.path.join(folder, "plugin.json")):
+        hint = "%s; list the project that provides it in a file requirements.txt, and %s" % (missing, install)
+        if package in _SYSTEM_PACKAGES:
+            return "%s; or else %s" % (hint, _system_remedy(package))
+        return hint + "; check the project's name, because a public package of the same name may be unrelated"
     if package in _SYSTEM_PACKAGES:
         return "%s; %s" % (missing, _system_remedy(package))
     return (missing + "; check the module's documentation for the project that provides it, "

@@ -152,6 +152,11 @@ class Libraries(unittest.TestCase):
         folder = self.plugins.write("listed", {"requirements.txt": "acme"})
         self.assertIn("pip install -t site-packages -r requirements.txt", explain_missing("acme", folder))
 
+    def test_a_module_with_a_manifest_and_no_requirements_is_told_to_list_them(self):
+        folder = self.plugins.write("unlisted", {"plugin.json": "{}"})
+        self.assertRegex(explain_missing("acme", folder), "in a file requirements.txt, and run 'pip .* -r requirements.txt'.*unrelated")
+        self.assertRegex(explain_missing("requests", folder), "in a file requirements.txt.*python3-requests")
+
     def test_a_system_package_is_not_the_whole_remedy_for_another_interpreter(self):
         with mock.patch.multiple(sys, executable="/opt/python", prefix="/opt", base_prefix="/opt"):
             self.assertRegex(explain_missing("ceph", self.plugins.root), "python3-ceph-common.* /usr/bin/python3.* /opt/python")

@@ -109,7 +109,7 @@ public sealed class OtherModulesTests : IDisposable
 
         Assert.Equal("3 backups", (await cluster.CephAsync("hello call")).Trim());
         var held = await Assert.ThrowsAsync<ClusterException>(() => cluster.CephAsync("hello call wipe"));
-        Assert.Contains("observe mode", held.Message, StringComparison.Ordinal);
+        Assert.Matches(@"observe mode.* the method '\w+' of module '\w+', which is not declared with read_only", held.Message);
     }
 
     private OtherModules Read(params string[] paths) => new(SinglePlugin.Read(_plugin.Path), paths, TestContext.Current.CancellationToken);

@@ -75,6 +75,9 @@ public sealed class JobHostTests
             backend.SetStore(["mgr/.jobs/walker/walk/a/1"], old.Backend.Store["mgr/.jobs/walker/walk/a/1"]);
         });
         await next.UntilAsync("waiting_for", "OSD statistics");
+        next.Backend.HasMonitorSession = false;
+        await next.UntilAsync("waiting_for", "the monitors");
+        next.Backend.HasMonitorSession = true;
         Assert.Empty(next.Calls);
         next.Backend.Publish("stats_status", "{}");
 

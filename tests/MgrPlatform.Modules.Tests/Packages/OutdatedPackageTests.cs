@@ -66,6 +66,7 @@ public sealed class OutdatedPackageTests
         var result = await host.SayAsync("module upgrade hello", host.Package("2.0.0"));
 
         Assert.Contains(isAccepted ? "was installed already" : "raise the version", result.OutputText + result.Status);
+        Assert.Equal(isAccepted && fields.Length > 0, result.Status.Contains("reloads a running module", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -20,12 +20,12 @@ public sealed class ScheduleMachineTests
     [Fact]
     public void A_due_run_waits_for_the_statistics_and_is_not_skipped()
     {
-        _settings = _settings with { AwaitsStatistics = true };
+        _settings = _settings with { Obstacle = "OSD statistics" };
         At(70);
         Assert.Empty(_started);
         Assert.NotNull(_machine.WakeAt);
 
-        _settings = _settings with { AwaitsStatistics = false };
+        _settings = _settings with { Obstacle = null };
         At(71);
         Assert.Equal([60], Dues);
     }

@@ -62,13 +62,13 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
 
     /// <summary>Records a change that is not made.</summary>
     /// <exception cref="ModuleCallException">The caller must not get a pretended success.</exception>
-    public void HoldBack(ModuleCalls caller, ActionText text, JsonElement parameters)
+    public void HoldBack(ModuleCalls caller, ActionText text, JsonElement parameters, string effect = "nothing was sent")
     {
         var module = caller.Agent.Name;
         actionLog.Add(module, Trigger(caller, parameters), text.Line, ModuleAction.Observed);
         if (FailsHeldChanges(caller.Plugin, env.Backend.Store))
         {
-            throw NotMade(module, "nothing was sent");
+            throw NotMade(module, effect);
         }
 
         actionLog.NotePretendedSuccess(module);

@@ -3,6 +3,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Guards;
 using MgrPlatform.Modules.Control.Lifecycle.Calls;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Runs.Logs;
 using MgrPlatform.Modules.Runs.Runtimes.Rpc;
 using Microsoft.Extensions.Logging;
@@ -83,7 +84,9 @@ internal sealed class CallGuard(ActionGate gate, ModuleModes modes) : ICallGuard
             return await remote.Run();
         }
 
-        gate.HoldBack(caller, ActionText.OfRemoteCall(remote.Module, remote.Method), parameters);
+        var effect = $"nothing was sent to the method '{ModuleText.Printable(remote.Method)}' of module '{remote.Module}', "
+            + "which is not declared with read_only (Python), readOnly (JavaScript) or ReadOnly (.NET)";
+        gate.HoldBack(caller, ActionText.OfRemoteCall(remote.Module, remote.Method), parameters, effect);
         return new RpcReply(static writer => writer.WriteNull("value"));
     }
 

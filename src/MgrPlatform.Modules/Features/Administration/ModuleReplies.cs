@@ -80,6 +80,9 @@ internal sealed class ModuleReplies(
         var readiness = Readiness.Of(env, agent.Name, agent);
         var works = readiness.WorksAfter(env.Options.Restarts.ProvenAfter);
         var (url, problem) = routes.Find(agent.Name);
+
+        // An invalid manifest has no settings to show, and must not get those of a module without one.
+        var configured = plugin is { Manifest: null, Problem: not null } ? agent.Loaded?.Plugin : plugin;
         return new ModuleInfoData
         {
             ModuleStatus = Describe(status),
@@ -91,9 +94,9 @@ internal sealed class ModuleReplies(
             NotWorking = works ? "" : readiness.Explain(agent.Name),
             Description = plugin is null ? null : plugin.Manifest?.Description ?? "",
             Bundled = plugin?.IsBundled,
-            Capabilities = Describe(plugin?.Capabilities),
-            Sandbox = plugin is null ? null : new SandboxStatus(agent, plugin, sandboxes).ToData(),
-            Limits = plugin is null ? null : Describe(plugin.Limits, agent.LimitsOf(plugin, declarations)),
+            Capabilities = Describe(configured?.Capabilities),
+            Sandbox = configured is null ? null : new SandboxStatus(agent, configured, sandboxes).ToData(),
+            Limits = configured is null ? null : Describe(configured.Limits, agent.LimitsOf(configured, declarations)),
             Commands = [.. status.Commands.Select(Describe)],
             Options = [.. status.Options.Select(static option => option.Name)],
             Schedules = NamesIn(ScheduleDeclaration.Section),

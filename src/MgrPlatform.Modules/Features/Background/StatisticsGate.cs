@@ -10,6 +10,9 @@ internal sealed class StatisticsGate(IModuleBackend backend)
     private Document? _document;
     private bool _isCollecting;
 
+    /// <summary>What a run waits for, or null. A sidecar also reports that it is collecting during a monitor outage.</summary>
+    public string? FindCause() => !IsCollecting() ? null : backend.HasMonitorSession ? "OSD statistics" : "the monitors";
+
     public bool IsCollecting()
     {
         var document = backend.FindDocument("stats_status");

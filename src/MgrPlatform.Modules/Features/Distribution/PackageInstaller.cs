@@ -73,7 +73,7 @@ internal sealed class PackageInstaller(
         }
         else if (old.Current.Version == contents.Version)
         {
-            effect = "is installed already";
+            effect = old.Current.Sha256 == sha256 ? "is installed already" : "has the installed code, and would be reloaded from this file";
         }
         else
         {
@@ -187,6 +187,10 @@ internal sealed class PackageInstaller(
                     + "if it comes from an index, recreate the index with 'mgrp module index FOLDER'");
         }
     }
+
+    private static string DescribeRepack(StoredPackage installed, string sha256) => installed.Sha256 == sha256
+        ? ""
+        : "note: this file has the same code but another checksum, so it has replaced the stored package, which reloads a running module";
 
     private static CommandException StillWatched(string module, Installation watched) => new(
         Errno.Busy,
@@ -377,7 +381,7 @@ internal sealed class PackageInstaller(
         var outcome = new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference)
         {
             Errors = loaded.Errors,
-            Note = isSame ? "" : result.Data.Describe(install.Data),
+            Note = isSame ? DescribeRepack(old!.Current, sha256) : result.Data.Describe(install.Data),
             Warnings =
             [
                 .. loaded.Declarations.LostCommands.Except(loaded.Errors), .. overrides, .. signatureWarnings,

@@ -92,8 +92,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
         }
 
         // A purge asks this. The machine's copy of the jobs must not outlast it, even if the module has been enabled meanwhile.
-        _entries.Remove(module);
-        Publish(module, storeError: null);
+        Forget(module);
         return true;
     });
 
@@ -169,8 +168,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
 
         if (entry.Machine.IsSettled && !IsEnabled(module))
         {
-            _entries.Remove(module); // 'module purge' may now delete its records.
-            Publish(module, storeError: null);
+            Forget(module); // 'module purge' may now delete its records.
             return null;
         }
 
@@ -201,6 +199,12 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
     private Entry EntryFor(string module) =>
         _entries.GetValueOrDefault(module) ?? (_entries[module] = new Entry(module, new JobStore(_env.Backend, module), new JobMachine()));
 
+    private void Forget(string module)
+    {
+        _entries.Remove(module);
+        Publish(module, storeError: null);
+    }
+
     private bool IsEnabled(string module) =>
         !_registry.IsStandby && !_stopping.IsCancellationRequested && _env.Backend.EnabledModules.Contains(module);
 
@@ -213,20 +217,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
         _env.WorkNow(), _env.Clock(), run is not null && !_statistics.IsCollecting(),
         run is null ? [] : JobDeclaration.ConcurrencyIn(run.Declarations), _modes.IsObserved(module));
 
-    private string? FindObstacle(string module)
-    {
-        if (!IsRunning(module))
-        {
-            return "the module";
-        }
-
-        if (_statistics.IsCollecting())
-        {
-            return "OSD statistics";
-        }
-
-        return null;
-    }
+    private string? FindObstacle(string module) => IsRunning(module) ? _statistics.FindCause() : "the module";
 
     private IEnumerable<JobStatus> StatusOf(string module) =>
         StatusOf(module, _entries.GetValueOrDefault(module)?.Machine is { IsLoaded: true } machine ? machine.Jobs : Peek(module));

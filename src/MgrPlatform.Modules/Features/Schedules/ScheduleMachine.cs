@@ -190,7 +190,7 @@ internal sealed class ScheduleMachine
             return next;
         }
 
-        if (settings.AwaitsStatistics)
+        if (settings.Obstacle is not null)
         {
             return now + PollInterval;
         }

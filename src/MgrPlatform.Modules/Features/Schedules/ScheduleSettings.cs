@@ -6,8 +6,8 @@ namespace MgrPlatform.Modules.Features.Schedules;
 /// <param name="ResumedAt">Occurrences up to this time fell into a pause, and are skipped.</param>
 internal sealed record ScheduleSettings(ScheduleTiming? Timing, bool IsReady, bool IsPaused = false, DateTimeOffset ResumedAt = default)
 {
-    /// <summary>A run that is due waits, because it would see a partly empty cluster.</summary>
-    public bool AwaitsStatistics { get; init; }
+    /// <summary>What a due run waits for, because it would see a partly empty or outdated cluster; null if nothing.</summary>
+    public string? Obstacle { get; init; }
 
     /// <summary>After the clock was set back, the end of a pause is in the future, and would act as a new pause until then.</summary>
     public ScheduleSettings At(DateTimeOffset now) =>

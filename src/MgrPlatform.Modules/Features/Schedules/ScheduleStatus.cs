@@ -49,7 +49,7 @@ internal sealed record ScheduleStatus(
     }
 
     /// <summary>What keeps a due run from starting, or null.</summary>
-    public string? WaitingFor => State is ("waiting" or "failing") && Settings.AwaitsStatistics ? "OSD statistics" : null;
+    public string? WaitingFor => State is "waiting" or "failing" ? Settings.Obstacle : null;
 
     public DateTimeOffset? NextRun => IsEnabled ? Settings.NextAfter(Record) : null;
 

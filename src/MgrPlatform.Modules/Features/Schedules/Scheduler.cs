@@ -212,7 +212,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IModule
         var pause = store.Pause;
         var settings = new ScheduleSettings(timing, isReady, pause is { IsPaused: true }, pause?.Since ?? default)
         {
-            AwaitsStatistics = _statistics.IsCollecting(),
+            Obstacle = _statistics.FindCause(),
         };
         return new ScheduleStatus(agent.Name, schedule, settings.At(Now), record, isEnabled, problem);
     }
