@@ -242,7 +242,7 @@ internal sealed class ModuleWatchdog(
     private DataFolderMeter CreateMeter(string module)
     {
         var caches = env.Options.CacheFolderOf(module);
-        return new DataFolderMeter(Path.GetFullPath(env.Options.DataFolderOf(module)), Total) { Second = caches };
+        return new DataFolderMeter([Path.GetFullPath(env.Options.DataFolderOf(module)), caches], Total);
 
         long Total(IEnumerable<(string Path, long Bytes)> files, TimeSpan now) => files
             .AggregateBy(file => file.Path.StartsWith(caches, StringComparison.Ordinal), 0L, static (sum, file) => sum + file.Bytes)

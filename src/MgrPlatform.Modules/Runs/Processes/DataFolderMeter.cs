@@ -3,9 +3,9 @@ using MgrPlatform.Linux;
 
 namespace MgrPlatform.Modules.Runs.Processes;
 
-/// <summary>Measures a directory of a module in the background, when the module may have written to it. For one caller.</summary>
-/// <param name="total">Decides how much of the files counts, given the time of the measurement. By default, all of them do.</param>
-internal sealed class DataFolderMeter(string folder, Func<IEnumerable<(string Path, long Bytes)>, TimeSpan, long>? total = null)
+/// <summary>Measures directories of a module in the background, when the module may have written to them. For one caller.</summary>
+/// <param name="total">Decides how much of the files counts, given the time of the measurement.</param>
+internal sealed class DataFolderMeter(string[] folders, Func<IEnumerable<(string Path, long Bytes)>, TimeSpan, long> total)
 {
     /// <summary>Empty files use up inodes, and take time to count.</summary>
     private const long MinEntrySize = 4096;
@@ -24,11 +24,6 @@ internal sealed class DataFolderMeter(string folder, Func<IEnumerable<(string Pa
     private TimeSpan? _walkedAt;
     private TimeSpan? _cpuAtWalk;
 
-    /// <summary>Another directory whose files are measured too.</summary>
-    public string? Second { get; init; }
-
-    private string[] Folders => Second is null ? [folder] : [folder, Second];
-
     /// <returns>The size, if a measurement has completed since the last call.</returns>
     public long? Poll(ProcessUsage? usage, TimeSpan now)
     {
@@ -44,7 +39,7 @@ internal sealed class DataFolderMeter(string folder, Func<IEnumerable<(string Pa
         if (elapsed >= PausePerEntry * _size.Entries && (elapsed >= IdleInterval || usage?.CpuTime - _cpuAtWalk >= WritingCpuTime))
         {
             (_cpuAtWalk, _walkedAt) = (usage?.CpuTime, now);
-            var deleted = (usage?.DeletedFiles ?? []).Where(file => Array.Exists(Folders, own => Posix.IsWithin(file.Path, own)));
+            var deleted = (usage?.DeletedFiles ?? []).Where(file => Array.Exists(folders, own => Posix.IsWithin(file.Path, own)));
             _walk = Task.Run(() => Measure(deleted, now));
         }
 
@@ -55,14 +50,14 @@ internal sealed class DataFolderMeter(string folder, Func<IEnumerable<(string Pa
     {
         var entries = 0L;
         var files = Walk(() => entries++).Concat(deleted.Select(static file => (file.Path, file.Bytes)));
-        var bytes = total?.Invoke(files, now) ?? files.Sum(static file => file.Bytes);
+        var bytes = total(files, now);
         return new Size(bytes, entries);
     }
 
     /// <summary>Does not follow links.</summary>
     private IEnumerable<(string Path, long Bytes)> Walk(Action onEntry)
     {
-        var directories = new Stack<string>(Folders);
+        var directories = new Stack<string>(folders);
         while (directories.TryPop(out var directory))
         {
             foreach (var path in List(directory))

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Control.Lifecycle.Stores;
@@ -223,7 +224,11 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
         var isOutdated = !HasCurrentData(run) || !agent.Writes.WhenDone.IsCompleted;
 
         // On a standby, the active manager can still change the data. A failover during 'shutdown' must not let this run overwrite that.
-        changes.IsOutdated = isOutdated || agent.IsStandby;
+        if (isOutdated || agent.IsStandby)
+        {
+            changes.Seal(Errno.Stale, "the module's stored data has changed since this run loaded, so the run may not write to it");
+        }
+
         changes.GiveTurn();
 
         // After 'disable' no other run follows, so even an outdated one must undo the module's changes to the cluster.

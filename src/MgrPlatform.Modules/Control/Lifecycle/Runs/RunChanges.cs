@@ -16,13 +16,14 @@ namespace MgrPlatform.Modules.Control.Lifecycle.Runs;
 /// </remarks>
 internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor = false)
 {
+    public const string BeingReplaced = "this run of the module is being replaced, so nothing was changed";
+
     private readonly Lock _lock = new();
 
     // The connection's limit on requests in progress bounds this queue.
     private readonly Queue<TaskCompletionSource> _waiting = [];
     private bool _hasTurn = !hasPredecessor;
-    private volatile bool _isOutdated;
-    private bool _isSealed;
+    private (int Errno, string Reason)? _seal;
     private int _begunWrites;
     private int _writes;
     private volatile RunPhase _phase;
@@ -37,13 +38,6 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
 
     /// <summary>A change was refused and none was made, so the calls into this run can safely be repeated in the next one.</summary>
     public bool WasRefusedWithoutActing { get; private set; }
-
-    /// <summary>What it has in memory is older than its stored data. It may change the cluster, but not its store or options.</summary>
-    public bool IsOutdated
-    {
-        get => _isOutdated;
-        set => _isOutdated = value;
-    }
 
     /// <summary>How many of its writes were stored.</summary>
     public int Writes => Volatile.Read(ref _writes);
@@ -69,13 +63,13 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
         Array.ForEach(refused, waiter => waiter.SetException(Refuse()));
     }
 
-    /// <summary>Refuses all further writes to its store and options.</summary>
+    /// <summary>Refuses all further writes to its store and options with this error. It may still change the cluster.</summary>
     /// <returns>The final value of <see cref="BegunWrites"/>.</returns>
-    public int Seal()
+    public int Seal(int errno, string reason)
     {
         lock (_lock)
         {
-            _isSealed = true;
+            _seal ??= (errno, reason);
             return _begunWrites;
         }
     }
@@ -85,15 +79,9 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
     public async Task WriteAsync(Func<Task> write, CancellationToken cancellationToken)
     {
         await WaitForTurnAsync("writes to its store or options", cancellationToken);
-        if (_isOutdated)
-        {
-            throw new ModuleCallException(
-                -Errno.Stale, "the module's stored data has changed since this run loaded, so the run may not write to it");
-        }
-
         lock (_lock)
         {
-            _begunWrites += _isSealed ? throw Refuse() : 1;
+            _begunWrites += _seal is var (errno, reason) ? throw new ModuleCallException(-errno, reason) : 1;
         }
 
         await agent.Writes.RunAsync(write).WaitAsync(cancellationToken);
@@ -161,6 +149,6 @@ internal sealed class RunChanges(ModuleAgent agent, int run, bool hasPredecessor
     private ModuleCallException Refuse()
     {
         WasRefusedWithoutActing = !_hasTurn;
-        return new ModuleCallException(-Errno.TryAgain, "this run of the module is being replaced, so nothing was changed");
+        return new ModuleCallException(-Errno.TryAgain, BeingReplaced);
     }
 }

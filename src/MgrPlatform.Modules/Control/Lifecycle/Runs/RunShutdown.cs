@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
@@ -48,7 +49,8 @@ internal sealed class RunShutdown(ModuleAgent agent, HostEnvironment env)
         var result = await SendAsync(run, reason, exportsState: handOver is not null);
 
         // A command that has outlasted the drain can write after the export, and the successor would undo that with the older state.
-        if (handOver is not null && result is not null && hasCommands && run.Calls?.Changes.Seal() != writes)
+        if (handOver is not null && result is not null && hasCommands
+            && run.Calls?.Changes.Seal(Errno.TryAgain, RunChanges.BeingReplaced) != writes)
         {
             const string Line = "the new code starts without state, because the old code has stored data while a command was still running";
             agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, Line);

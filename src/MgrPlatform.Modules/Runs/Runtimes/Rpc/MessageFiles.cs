@@ -35,7 +35,7 @@ internal sealed class MessageFiles : IDisposable
         // The host's own files have a limit of their own, and wait for as long as the runner is busy.
         var leftovers = new LeftoverMessages(limits);
         _meter = new DataFolderMeter(
-            diskFolder, (files, now) => leftovers.Count(files.Where(file => !_unread.ContainsKey(file.Path)), now));
+            [diskFolder], (files, now) => leftovers.Count(files.Where(file => !_unread.ContainsKey(file.Path)), now));
     }
 
     /// <summary>Where the runner writes its files. Null if the disk was full or read-only when the run started.</summary>
