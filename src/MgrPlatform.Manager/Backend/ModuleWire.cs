@@ -6,6 +6,7 @@ using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Runs.Declarations;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Primitives;
@@ -23,9 +24,7 @@ internal static partial class ModuleWire
             report.Name,
             report.CanRun,
             report.Reason,
-            Converted.GetValue(
-                ImmutableCollectionsMarshal.AsArray(report.Options)!,
-                options => Options(report.HasStrictOptions ? [.. options.Select(WithBothLimits)] : options))))];
+            Converted.GetValue(ImmutableCollectionsMarshal.AsArray(report.Options)!, _ => Options(report))))];
 
     public static IReadOnlyList<MonCommand> Commands(CommandTable table, MonMap monitors) =>
     [
@@ -69,7 +68,8 @@ internal static partial class ModuleWire
     [GeneratedRegex(",positional=[^ ,]*| --(?= )")]
     private static partial Regex Positional();
 
-    private static ImmutableSortedDictionary<string, MgrModuleOption> Options(OptionDeclaration[] options) => options
+    private static ImmutableSortedDictionary<string, MgrModuleOption> Options(ModuleReport report) => HostOptions.ListedFor(report)
+        .Select(option => report.HasStrictOptions ? WithBothLimits(option) : option)
         .DistinctBy(static option => option.Name)
         .ToImmutableSortedDictionary(static option => option.Name, Option, StringComparer.Ordinal);
 

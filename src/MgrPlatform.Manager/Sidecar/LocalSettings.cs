@@ -9,6 +9,7 @@ using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Modules.Data.Options;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Data.Storage;
+using MgrPlatform.Modules.Runs.Declarations;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Sidecar;
@@ -201,13 +202,13 @@ internal sealed partial class LocalSettings : ICommandSender, IAsyncDisposable
             return value;
         }
 
-        var table = new OptionTable(key.Owner, Require(key.Owner).Options);
+        var table = new OptionTable(key.Owner, HostOptions.ListedFor(Require(key.Owner)));
         return table.Parse(key.Name.Split('/')[^1], value, out var error)?.Text ?? throw new CommandException(Errno.Invalid, error);
     }
 
     private CommandResult GetOption(StoreKey key)
     {
-        var declared = Require(key.Owner).Options.FirstOrDefault(option => option.Name == key.Name);
+        var declared = HostOptions.ListedFor(Require(key.Owner)).FirstOrDefault(option => option.Name == key.Name);
         return _backend.Options.TryGetValue(key.ToString(), out var value) || declared is not null
             ? CommandResult.Success($"{value ?? declared?.Default?.ToString()}\n")
             : CommandResult.Failure(Errno.NotFound, $"module {key.Owner} has no option '{key.Name}'");

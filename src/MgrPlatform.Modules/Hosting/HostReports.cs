@@ -1,13 +1,10 @@
 using System.Collections.Immutable;
-using System.Runtime.CompilerServices;
 using MgrPlatform.Modules.Control.Dispatch;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Data.Backend;
 using MgrPlatform.Modules.Data.Catalog;
-using MgrPlatform.Modules.Data.Options;
 using MgrPlatform.Modules.Data.Settings;
-using MgrPlatform.Modules.Runs.Declarations;
 
 namespace MgrPlatform.Modules.Hosting;
 
@@ -15,14 +12,7 @@ namespace MgrPlatform.Modules.Hosting;
 internal sealed class HostReports(HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleRegistry plugins)
 {
     private readonly Lock _reporting = new();
-
-    /// <summary>Each change of a module reports all of them. With the same array, the manager need not convert the options again.</summary>
-    private readonly ConditionalWeakTable<ModuleDeclarations, StrongBox<ImmutableArray<OptionDeclaration>>> _listedOptions = [];
     private ImmutableSortedDictionary<string, HealthCheck> _published = ImmutableSortedDictionary<string, HealthCheck>.Empty;
-
-    /// <summary>Secret options are left out, so that <c>config set</c> refuses them.</summary>
-    public static ImmutableArray<OptionDeclaration> ListedOptions(ImmutableArray<OptionDeclaration> declared) =>
-        HostOptions.AddTo(declared).RemoveAll(static option => option.IsSecret);
 
     /// <summary>Called by the host's loop.</summary>
     public void PublishChecks(LoopGuard guard)
@@ -85,7 +75,7 @@ internal sealed class HostReports(HostEnvironment env, FeatureRegistry features,
             snapshot.ReportedState is ModuleState.Unsupported or ModuleState.Failed
                 ? agent.AdaptHints(snapshot.ReportedReason)
                 : problem ?? agent.Declarations.Reason,
-            _listedOptions.GetValue(agent.Declarations, static declared => new(ListedOptions(declared.Options))).Value,
+            agent.Declarations.Options,
             agent.Declarations.Commands)
         {
             AreOptionsUnknown = agent is { Loaded: null, Description: null, Plugin.Problem: null },

@@ -20,8 +20,7 @@ public sealed partial class ModuleHost
         ModuleReport Describe(Plugin plugin)
         {
             var stored = plugin.Problem is null ? files.Find(plugin.Name, [])?.Declarations : null;
-            var options = HostReports.ListedOptions(stored?.Options ?? []);
-            return new ModuleReport(plugin.Name, plugin.Problem is null, plugin.Problem ?? "", options, [])
+            return new ModuleReport(plugin.Name, plugin.Problem is null, plugin.Problem ?? "", stored?.Options ?? [], [])
             {
                 AreOptionsUnknown = plugin.Problem is null && stored is null,
                 HasStrictOptions = !plugin.IsCephPlugin,

@@ -44,7 +44,7 @@ public sealed class ModuleWireTests
 
         var options = Assert.Single(ModuleWire.Modules([report])).Options;
 
-        Assert.Equal([("1", max), ("", "")], options.Values.Select(static option => (option.Min, option.Max)));
+        Assert.Equal(("1", max, "", ""), (options["days"].Min, options["days"].Max, options["free"].Min, options["free"].Max));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Runs.Declarations;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Host;
@@ -16,7 +17,7 @@ public sealed class HostCommandTests
 
         var listed = (await test.CallAsync("module options", ("module", Module))).OutputText;
 
-        var reported = test.Backend.Reported.Single().Options.Select(static option => option.Name);
+        var reported = HostOptions.ListedFor(test.Backend.Reported.Single()).Select(static option => option.Name);
         foreach (var option in (string[])["log_level", "log_to_file", "log_to_cluster", "log_to_cluster_level"])
         {
             Assert.Contains(option, reported);

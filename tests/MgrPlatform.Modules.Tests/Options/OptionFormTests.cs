@@ -33,6 +33,7 @@ public sealed class OptionFormTests
 
     [Theory]
     [InlineData("sandbox", "{broken")]
+    [InlineData("sandbox", "enabled")]
     [InlineData("memory_mib", "-1")]
     [InlineData("level", "")]
     [InlineData("unknown", "")]
@@ -40,6 +41,6 @@ public sealed class OptionFormTests
     {
         var error = Assert.Throws<ModuleCallException>(() => OptionChange.Of("hello", Declared, name, text, null));
 
-        Assert.Contains($"'{name}'", error.Message, StringComparison.Ordinal);
+        Assert.Matches($"option ('{name}'|mgr/hello/{name} )", error.Message);
     }
 }

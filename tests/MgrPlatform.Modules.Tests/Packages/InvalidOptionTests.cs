@@ -128,6 +128,65 @@ public sealed class InvalidOptionTests
         Task UntilReadsAsync(string value) => Eventually.SeeAsync(() => host.AskAsync("keep"), read => read == value, value, Token);
     }
 
+    [Theory]
+    [InlineData("memory_mib", "2G", "")]
+    [InlineData("processes", "-1", "")]
+    [InlineData("data_mib", "much", "")]
+    [InlineData("command_deadline_s", "5 min", """ "compatibility": "ceph-mgr" """)]
+    [InlineData("sandbox", "enabled", """ "sandbox": false """)]
+    public async Task A_module_does_not_start_with_an_invalid_limit_or_sandbox(string option, string value, string fields)
+    {
+        var key = $"mgr/hello/{option}";
+        await using var first = await PackageHost.StartAsync();
+        await first.AskAsync("module install", first.Package("1.0.0", fields: fields));
+
+        await first.Test.Backend.SetOptionAsync(key, value, Token);
+
+        await first.UntilHealthAsync(Check, $"does not work: the option {key} has an invalid value");
+        await first.RefusesAsync("module reload hello", null, key);
+        await first.RefusesAsync("module upgrade hello", first.Package("2.0.0", fields: fields), "nothing was changed");
+        Assert.Equal("1.0.0", await first.AskAsync("hello"));
+
+        await using var second = await PackageHost.StartAsync(first);
+        await second.RefusesAsync("module wait hello --seconds 0", null, $"'ceph config rm mgr {key}'");
+        await second.Test.Backend.SetOptionAsync(key, null, Token);
+        await second.AskAsync("module wait hello --seconds 0");
+    }
+
+    [Fact]
+    public async Task A_running_module_keeps_its_last_valid_limit()
+    {
+        await using var host = await StartAsync(Text, value: null);
+        foreach (var value in (string[])["4K", "8 GiB"])
+        {
+            await host.Test.Backend.SetOptionAsync("mgr/hello/memory_mib", value, Token);
+
+            Assert.Equal(4000, (int)JsonNode.Parse(await host.AskAsync("module info hello"))!["limits"]!["memory_mib"]!);
+        }
+    }
+
+    [Fact]
+    public async Task A_module_may_have_its_own_option_with_the_name_of_one_of_the_host()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.Test.Backend.SetOptionAsync("mgr/hello/sandbox", "staging", Token);
+
+        await host.AskAsync("module install", host.Package("1.0.0", more: "MODULE_OPTIONS = [{'name': 'sandbox'}]"));
+
+        await host.AskAsync("module wait hello --seconds 0");
+    }
+
+    [Theory]
+    [InlineData("log_level", "verbose")]
+    [InlineData("log_to_cluster", "yes")]
+    public async Task An_invalid_log_option_is_reported_and_the_module_works(string option, string value)
+    {
+        await using var host = await StartAsync(Text, value, $"mgr/hello/{option}");
+
+        await host.UntilHealthAsync(Check, $"does not log as configured: the option mgr/hello/{option} has an invalid value");
+        await host.AskAsync("module wait hello --seconds 0");
+    }
+
     private static async Task<PackageHost> StartAsync(string declaration, string? value, string key = Key)
     {
         var host = await PackageHost.StartAsync();

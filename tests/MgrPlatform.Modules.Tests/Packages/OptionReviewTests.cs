@@ -30,10 +30,10 @@ public sealed class OptionReviewTests
     }
 
     [Fact]
-    public async Task A_value_that_lifts_a_sandbox_or_is_ignored_gets_a_warning()
+    public async Task A_value_that_lifts_a_sandbox_or_is_invalid_gets_a_warning()
     {
         const string Key = "mgr/hello/sandbox";
-        const string Ignored = $"the option {Key} is ignored";
+        const string Invalid = $"the option {Key} has an invalid value";
         await using var host = await PackageHost.StartAsync();
         await host.AskAsync("module install", host.Package("1.0.0", fields: """ "sandbox": false """));
         Assert.Equal("sensitive: no", await CheckAsync("off"));
@@ -44,12 +44,12 @@ public sealed class OptionReviewTests
         Assert.Matches($"^sensitive: no\nwarning: the option {Key} is invalid[^\n]*$", await CheckAsync("{"));
         Assert.Matches("\nunsafe: Module 'hello' would lose its sandbox, because .* is 'off'", await CheckAsync("off"));
         Assert.Matches("\nunsafe: .* asks for no sandbox", await CheckAsync(""));
-        Assert.Matches($"\nunsafe: .*\nwarning: {Ignored}", await CheckAsync("nonsense"));
+        Assert.Matches($"\nunsafe: .*\nwarning: {Invalid}", await CheckAsync("nonsense"));
 
         await host.Test.Backend.SetOptionAsync(Key, "nonsense", TestContext.Current.CancellationToken);
 
         var options = JsonNode.Parse(await host.AskAsync("module options hello --format json"))!.AsArray();
-        Assert.StartsWith(Ignored, Assert.Single(options.Select(static option => (string?)option!["problem"]).OfType<string>()));
+        Assert.StartsWith(Invalid, Assert.Single(options.Select(static option => (string?)option!["problem"]).OfType<string>()));
 
         Task<string> CheckAsync(string value) => host.AskAsync($"module check-option {Key}", Encoding.UTF8.GetBytes(value));
     }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
+using MgrPlatform.Modules.Runs.Declarations;
 using MgrPlatform.Modules.Runs.Secrets;
 using MgrPlatform.Modules.Tests.Host;
 using MgrPlatform.Modules.Tests.Services;
@@ -48,7 +49,7 @@ public sealed class SecretTests
         Assert.Contains(shown, static text => text.Contains("using ***", StringComparison.Ordinal));
         Assert.Contains(shown, static text => text.Contains("(secret, set)", StringComparison.Ordinal));
         Assert.True((bool)(await host.RowAsync("module options planner", "token"))["secret"]!);
-        Assert.DoesNotContain("token", backend.Reported.Single().Options.Select(static option => option.Name));
+        Assert.DoesNotContain("token", HostOptions.ListedFor(backend.Reported.Single()).Select(static option => option.Name));
 
         await host.SayAsync("planner renew");
         Assert.Equal("renewed-token", (await host.SayAsync("planner token")).OutputText);

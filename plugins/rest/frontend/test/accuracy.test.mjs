@@ -96,14 +96,14 @@ afterEach(async () => {
 });
 after(() => Promise.all([browser?.close(), dev?.stop()]));
 
-test('a value that is ignored is called so, before and after it is saved', async (context) => {
+test('a value that is invalid is called so, before and after it is saved', async (context) => {
   context.after(() => dev.ceph('config', 'rm', 'mgr', 'mgr/lab/sandbox'));
-  const ignored = "mgr/lab/sandbox is ignored; its value must be 'on', 'off' or a JSON object";
+  const invalid = "mgr/lab/sandbox has an invalid value; expected 'on', 'off' or a JSON object";
   await edit('lab', 'sandbox', 'nonsense');
-  await see(dialog(), ignored);
+  await see(dialog(), invalid);
   await press(page, 'Run config set');
-  await see(toast().locator('.warn'), ignored);
-  await see(page.locator('.option .note'), ignored);
+  await see(toast().locator('.warn'), invalid);
+  await see(page.locator('.option .note'), invalid);
   await checkLayout(page, 'option-ignored');
 });
 

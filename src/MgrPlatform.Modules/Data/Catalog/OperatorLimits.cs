@@ -39,6 +39,8 @@ internal static class OperatorLimits
             "The default comes from the module's manifest."),
     ];
 
+    public static OptionTable Table { get; } = new("", Declarations);
+
     /// <summary>A module with a sandbox cannot escape the operator's limit by declaring an option of that name.</summary>
     public static bool AreReserved(Plugin plugin) => plugin.Manifest?.Sandbox is not null;
 
@@ -48,31 +50,30 @@ internal static class OperatorLimits
 
     /// <param name="own">The options that the module declares.</param>
     /// <param name="stored">All options of modules, as the cluster has them.</param>
+    /// <param name="previous">The limits that stay in force while a value is invalid. No run starts with such a value.</param>
     public static PluginLimits Apply(
-        PluginLimits limits, string module, ImmutableArray<OptionDeclaration> own, IReadOnlyDictionary<string, string> stored)
+        PluginLimits limits, string module, ImmutableArray<OptionDeclaration> own, IReadOnlyDictionary<string, string> stored,
+        PluginLimits previous)
     {
-        double? Read(string name, int largest) =>
-            stored.TryGetValue(StoreKey.Of(module, name), out var text) && !IsDeclared(own, name)
-                && double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && number >= 0
-                ? Math.Min(number, largest)
-                : null;
-        int Amount(string name, int declared) => Read(name, MaxAmount) switch
+        T Read<T>(string name, Func<PluginLimits, T> field, Func<double, T> convert)
         {
-            null => declared,
-            0 => PluginLimits.Unlimited,
-            { } amount => (int)Math.Ceiling(amount),
-        };
+            if (!stored.TryGetValue(StoreKey.Of(module, name), out var text) || IsDeclared(own, name))
+            {
+                return field(limits);
+            }
+
+            var value = Table.Parse(name, text, out _);
+            return value is null ? field(previous) : convert(double.Parse(value.Text, CultureInfo.InvariantCulture));
+        }
+
+        static int Amount(double number) => number == 0 ? PluginLimits.Unlimited : (int)number;
+        static TimeSpan Time(double seconds) => seconds == 0 ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(seconds);
         return limits with
         {
-            CommandDeadline = Read(Deadline, MaxDeadline) switch
-            {
-                null => limits.CommandDeadline,
-                0 => Timeout.InfiniteTimeSpan,
-                { } seconds => TimeSpan.FromSeconds(seconds),
-            },
-            MemoryMib = Amount(Memory, limits.MemoryMib),
-            Processes = Amount(Processes, limits.Processes),
-            DataMib = Amount(Data, limits.DataMib),
+            CommandDeadline = Read(Deadline, static it => it.CommandDeadline, Time),
+            MemoryMib = Read(Memory, static it => it.MemoryMib, Amount),
+            Processes = Read(Processes, static it => it.Processes, Amount),
+            DataMib = Read(Data, static it => it.DataMib, Amount),
         };
     }
 

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Data.Storage;
 
 namespace MgrPlatform.Modules.Data.Options;
 
@@ -75,6 +76,12 @@ public sealed class OptionTable
             || (OptionText.Read(option.Type, text) is { } value && (IsWithin(option, value) || value.Text == Default(option.Name)?.Text));
         return isValid ? null : new InvalidOption(_module, name, Allowed(option), option.IsSecret);
     }
+
+    /// <summary>Checks the stored value of an option that the host itself reads, by the rules of <c>config set</c>.</summary>
+    internal InvalidOption? CheckForHost(string module, string name, IReadOnlyDictionary<string, string> stored) =>
+        stored.TryGetValue(StoreKey.Of(module, name), out var text) && Parse(name, text, out _) is null
+            ? new InvalidOption(module, name, Allowed(_byName[name]), IsSecret: false)
+            : null;
 
     /// <summary>The declared default, or null when there is none or it is not of its type.</summary>
     public OptionValue? Default(string name) =>

@@ -37,7 +37,7 @@ internal sealed class PackageTrial(
 
         var result = await LoadResult.LoadAsync(trial, commands, cancellationToken);
         var installed = PackageRecords.Installations.Find(env.Backend.Store, module).Value?.Current;
-        if (installed?.Version != plugin.Version && !result.Declarations.Options.IsEmpty)
+        if (installed?.Version != plugin.Version && (result.Problem is null || !result.Declarations.Options.IsEmpty))
         {
             // This comes first, because such a value may be why the code reports that it cannot run.
             var withoutReplaced = planner.Plan(module, newOptions.Keys.ToDictionary(static name => name, static _ => (string?)null));
@@ -77,6 +77,7 @@ internal sealed class PackageTrial(
         bool IsStoredSecret(InvalidOption option) => agents.Secrets.Find(module, option.Name) is not null;
         IEnumerable<string> Describe(KeySnapshot values, string section, bool areSecrets = false) =>
             from option in InvalidOption.FindAll(table, module, values, manager: null)
+                .Concat(HostOptions.FindInvalidRestrictions(module, declarations.Options, values))
             where IsStoredSecret(option) == areSecrets
             select $"{option.Problem}; {agents.Secrets.AdviseOn(option, section)}";
         string[] problems =

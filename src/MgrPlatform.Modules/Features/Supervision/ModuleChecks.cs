@@ -45,8 +45,9 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
         registry.AddCheck(new("MGR_MODULE_OPTION", "have an invalid option"), () =>
             from agent in modules.All
             where env.Backend.EnabledModules.Contains(agent.Name)
-            from problem in agent.DescribeInvalidOptions()
-            select $"Module '{agent.Name}' does not work: {problem}");
+            from problem in agent.DescribeInvalidOptions().Select(static text => $"does not work: {text}")
+                .Concat(agent.DescribeInvalidLogOptions().Select(static text => $"does not log as configured: {text}"))
+            select $"Module '{agent.Name}' {problem}");
         registry.AddCheck(CheckKind.Limit, () => modules.All.SelectMany(OverLimits));
         registry.AddCheck(new("MGR_MODULE_SHARED", "may have crashed their shared process"), () => shared.Culprits);
         registry.AddCheck(new("MGR_MODULE_LEAK", "could not be unloaded"), () => runtimes.Leaks);

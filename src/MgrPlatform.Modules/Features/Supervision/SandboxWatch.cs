@@ -34,7 +34,6 @@ internal sealed class SandboxWatch(HostEnvironment env, ModuleDirectory modules,
             {
                 watched.Options = current;
                 var policy = SandboxPolicy.Of(run.Plugin, env.Backend.Identity.ManagerId, agent.OptionsFor(run.Plugin));
-                WarnIfIgnored(agent, run, watched, policy.Operator);
                 if (policy.Signature is var signature && signature != watched.Signature)
                 {
                     watched.Signature = signature;
@@ -96,17 +95,6 @@ internal sealed class SandboxWatch(HostEnvironment env, ModuleDirectory modules,
         agent.Post(new ModuleInput.Reload());
     }
 
-    private static void WarnIfIgnored(ModuleAgent agent, ModuleRun run, Watched watched, OperatorSandbox setting)
-    {
-        var isDeclared = run.Options.Find(OperatorSandbox.OptionName) is not null;
-        if (setting.IsIgnored && setting.Text != watched.IgnoredText && setting.DescribeProblem(agent.Name, isDeclared) is { } problem)
-        {
-            agent.Log.Write(LogLevel.Warning, "host", problem);
-        }
-
-        watched.IgnoredText = setting.Text;
-    }
-
     private IEnumerable<(ModuleAgent Agent, ModuleRun Run, Watched Watched)> Runs()
     {
         foreach (var agent in modules.All)
@@ -124,8 +112,6 @@ internal sealed class SandboxWatch(HostEnvironment env, ModuleDirectory modules,
         public object? Options { get; set; }
 
         public string Signature { get; set; } = confinement?.Policy.Signature ?? "";
-
-        public string? IgnoredText { get; set; }
 
         public GrantedFiles Granted { get; set; } = confinement?.Files ?? GrantedFiles.None;
 

@@ -35,8 +35,9 @@ internal sealed record OptionChange(string? Text, bool IsRedundant)
             return new OptionChange(stored, IsRedundant: true);
         }
 
-        return name == OperatorSandbox.OptionName && OperatorSandbox.Parse(value).Problem is { } problem
-            ? throw new ModuleCallException(-Errno.Invalid, $"option '{name}' of module {module} is invalid: {problem}")
+        // A module that has not declared its options yet may have one of this name.
+        return name == OperatorSandbox.OptionName && OperatorSandbox.Parse(value).DescribeProblem(module, declared is null) is { } problem
+            ? throw new ModuleCallException(-Errno.Invalid, problem)
             : new OptionChange(value, IsRedundant: false);
     }
 

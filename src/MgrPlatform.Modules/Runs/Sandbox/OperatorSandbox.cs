@@ -36,9 +36,6 @@ public sealed record OperatorSandbox(string? Text)
     /// <summary>Why the value is not a valid sandbox. The module does not start then.</summary>
     public string? Problem { get; private init; }
 
-    /// <summary>Any other value has no effect, because a module may have an option of this name itself.</summary>
-    public bool IsIgnored => Text is not null && !IsOff && Grants is null && Problem is null;
-
     /// <summary>The module never runs unconfined, whatever its manifest declares.</summary>
     public bool IsImposed => Grants is not null || Problem is not null;
 
@@ -74,13 +71,12 @@ public sealed record OperatorSandbox(string? Text)
             : setting with { Problem = ModuleText.OneLine(string.Join("; ", problems.Take(5))) };
     }
 
-    /// <summary>Why the value is invalid or ignored; null if it is neither.</summary>
+    /// <summary>Why the value is invalid; null if it is valid.</summary>
     /// <param name="isDeclared">Whether the module has an option of this name itself.</param>
     public string? DescribeProblem(string module, bool isDeclared) => this switch
     {
         { Problem: { } problem } => $"the option {KeyOf(module)} is invalid: {problem}",
-        { IsIgnored: true } when !isDeclared => $"the option {KeyOf(module)} is ignored; its value must be 'on', 'off' or a JSON object",
-        _ => null,
+        _ => isDeclared ? null : CheckWord(module)?.Problem,
     };
 
     /// <summary>The sandbox that results for a manifest's; null means unconfined.</summary>
@@ -94,6 +90,11 @@ public sealed record OperatorSandbox(string? Text)
         // A manifest cannot lift a sandbox that the operator has set.
         return Grants is null ? declared : (declared ?? PluginSandbox.Strictest).Union(Grants) with { UnlessOption = Grants.UnlessOption };
     }
+
+    /// <summary>Reports a value that is neither a known word nor JSON. It is valid if the module has such an option itself.</summary>
+    internal InvalidOption? CheckWord(string module) => Text is not null && !IsOff && !IsImposed
+        ? new InvalidOption(module, OptionName, "'on', 'off' or a JSON object", IsSecret: false)
+        : null;
 
     private static PluginSandbox? Read(string text, List<string> problems)
     {

@@ -32,19 +32,39 @@ internal sealed partial class ModuleAgent
             ?? (Description is { } known && known.Stamp == plugin.Stamp ? known.Problem : "")
         : "";
 
-    /// <summary>A message with the remedy for each stored value that the module cannot read. Modules for ceph-mgr have none.</summary>
+    /// <summary>The code that <see cref="Declarations"/> come from, unless it has changed since or its options are not known.</summary>
+    public Plugin? DeclaredBy =>
+        Loaded?.Plugin ?? (Plugin is { } found && Description?.Stamp == found.Stamp && !Declarations.Options.IsEmpty ? found : null);
+
+    /// <summary>A message with the remedy for each stored value that keeps the module from working.</summary>
     public IEnumerable<string> DescribeInvalidOptions()
     {
-        // A description of other code says nothing about the values that the present code allows.
-        var plugin = Loaded?.Plugin ?? (Plugin is { } found && Description?.Stamp == found.Stamp ? found : null);
-        return plugin is { IsCephPlugin: false } && Options is { } table
+        if (DeclaredBy is not { } plugin)
+        {
+            return [];
+        }
+
+        // A module for ceph-mgr can read any value of its own options.
+        var own = !plugin.IsCephPlugin && Options is { } table
             ? InvalidOption.FindAll(table, Name, OptionsFor(plugin), _env.Backend.Identity.ManagerId)
-                .Select(option => $"{option.Problem}; {_shared.Secrets.AdviseOn(option, "mgr")}")
             : [];
+        return own.Select(Describe).Concat(DescribeInvalidRestrictions(plugin, Declarations));
     }
+
+    /// <inheritdoc cref="HostOptions.FindInvalidRestrictions"/>
+    public IEnumerable<string> DescribeInvalidRestrictions(Plugin plugin, ModuleDeclarations declarations) =>
+        HostOptions.FindInvalidRestrictions(Name, declarations.Options, OptionsFor(plugin)).Select(Describe);
+
+    /// <summary>The module works with these values, because stopping it would do more harm than a log with other lines.</summary>
+    public IEnumerable<string> DescribeInvalidLogOptions() => Loaded is { } run
+        ? OptionTable.EveryModule.Select(option => run.Options.CheckForHost(Name, option.Name, _env.Backend.Options))
+            .OfType<InvalidOption>().Select(Describe)
+        : [];
 
     public void Remember(ModuleDescription description) => Volatile.Write(ref _description, description);
 
     /// <summary>Takes a description that an earlier host stored, unless the module has been loaded meanwhile.</summary>
     public void Recall(ModuleDescription stored) => Interlocked.CompareExchange(ref _description, stored, null);
+
+    private string Describe(InvalidOption option) => $"{option.Problem}; {_shared.Secrets.AdviseOn(option, "mgr")}";
 }

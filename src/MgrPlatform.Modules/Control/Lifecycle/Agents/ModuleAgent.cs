@@ -25,6 +25,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private readonly Task _running;
     private Plugin? _plugin;
     private volatile SeenOptions? _lastOptions;
+    private volatile PluginLimits? _lastLimits;
 
     public ModuleAgent(string name, AgentFactory shared)
     {
@@ -162,9 +163,10 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public PluginLimits LimitsOf(Plugin plugin, ModuleDeclarations declarations)
     {
         var options = OptionsFor(plugin);
-        return plugin.Manifest?.UnconfinedLimits is { } unconfined && OperatorSandbox.Of(Name, options).IsOff
-            ? OperatorLimits.Apply(unconfined, Name, declarations.Options, options)
-            : OperatorLimits.Apply(plugin.Limits, Name, OperatorLimits.AreReserved(plugin) ? [] : declarations.Options, options);
+        var (limits, own) = plugin.Manifest?.UnconfinedLimits is { } unconfined && OperatorSandbox.Of(Name, options).IsOff
+            ? (unconfined, declarations.Options)
+            : (plugin.Limits, OperatorLimits.AreReserved(plugin) ? [] : declarations.Options);
+        return _lastLimits = OperatorLimits.Apply(limits, Name, own, options, _lastLimits ?? limits);
     }
 
     /// <summary>Null unless the loaded run's runtime was started with another <c>memory_mib</c> than the current one.</summary>

@@ -124,6 +124,12 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
             return new ModuleInput.RunNotStarted(order.Run, problem, IsPermanent: true);
         }
 
+        // If its declarations are known already, no code needs to run with less confinement than the operator has meant.
+        if (agent.DeclaredBy?.Stamp == plugin.Stamp && FindInvalidRestriction(plugin, agent.Declarations) is { } invalid)
+        {
+            return invalid;
+        }
+
         // The constructor must not see data that is about to be replaced, and the predecessor works on that data.
         if (order.Role == ModuleRole.Active
             && PendingChange.Find(shared.Env.Backend.Store, agent.Name) is { Data: not null } change && change.IsFor(plugin))
@@ -136,6 +142,12 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
         var veto = hasOtherRole ? ModuleInput.Unload.OtherStandbyMode.Reason : shared.Launcher.FindVeto(plugin);
         return veto is null ? FindWhyPredecessorStays() : Blocked(new Obstacle(veto), veto);
     }
+
+    /// <summary>Only the declarations show whether an option such as <c>sandbox</c> is the host's or the module's own.</summary>
+    private ModuleInput.RunNotStarted? FindInvalidRestriction(Plugin plugin, ModuleDeclarations declarations) =>
+        agent.DescribeInvalidRestrictions(plugin, declarations).FirstOrDefault() is { } problem
+            ? new(order.Run, problem, IsPermanent: true)
+            : null;
 
     /// <summary>A working run must not be stopped for one that cannot start until a monitor outage is over.</summary>
     private ModuleInput.RunNotStarted? FindWhyPredecessorStays() =>
@@ -188,6 +200,11 @@ internal sealed class RunLoader(ModuleAgent agent, AgentFactory shared, ModuleEf
         if (!declarations.CanRun && !declarations.RunsAnyway && !isImportOnly)
         {
             return new ModuleInput.RunUnable(order.Run, declarations.Reason);
+        }
+
+        if (FindInvalidRestriction(start.Plugin, declarations) is { } invalid)
+        {
+            return invalid;
         }
 
         // Until this load is reported, the predecessor handles every call.
