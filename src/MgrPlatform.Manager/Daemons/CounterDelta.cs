@@ -1,111 +1,84 @@
+using System.Buffers.Binary;
 using System.Numerics;
-using System.Runtime.Intrinsics;
 using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Manager.Daemons;
 
-/// <summary>
-/// Encodes the difference between two readings compactly, because most counters change little or not at all. A zero is followed by the
-/// length of its run. Any other difference is zigzag-encoded (<see cref="ShortNumbers"/>).
-/// </summary>
+/// <summary>Encodes the difference between two readings compactly, because most counters change little or not at all.</summary>
+/// <remarks>
+/// The values are in groups of 16, so that a query for one counter can skip the other groups. A group starts with a byte that has the
+/// length of its remainder, which is empty if no value has changed. Otherwise it has a bit for each value that has changed, and then their
+/// zigzag-encoded differences (<see cref="ShortNumbers"/>). Unchanged groups at the end are omitted.
+/// </remarks>
 internal static class CounterDelta
 {
+    private const int GroupSize = 16;
+    private const int HeaderLength = 1 + sizeof(ushort);
+
     /// <summary>The size of the buffer that <see cref="Encode"/> needs for a reading.</summary>
-    public static int MaxLength(int values) => values * ShortNumbers.MaxLength;
+    public static int MaxLength(int values) => (values * ShortNumbers.MaxLength) + (((values / GroupSize) + 1) * HeaderLength);
 
     /// <summary>Returns the part of the buffer that it has written.</summary>
     public static Span<byte> Encode(ReadOnlySpan<ulong> older, ReadOnlySpan<ulong> newer, Span<byte> buffer)
     {
-        var (used, zeros) = (0, 0);
-        for (var i = 0; i < newer.Length; i++)
+        var (start, used) = (0, 0);
+        for (var first = 0; first < newer.Length; first += GroupSize)
         {
-            var difference = unchecked((long)(newer[i] - older[i]));
-            if (difference == 0)
+            var (at, changed) = (start + HeaderLength, 0);
+            var end = Math.Min(first + GroupSize, newer.Length);
+            for (var i = first; i < end; i++)
             {
-                zeros++;
+                if (newer[i] != older[i])
+                {
+                    changed |= 1 << (i - first);
+                    at = ShortNumbers.Write(buffer, at, ShortNumbers.ToZigzag(unchecked((long)(newer[i] - older[i]))));
+                }
+            }
+
+            if (changed == 0)
+            {
+                buffer[start++] = 0;
                 continue;
             }
 
-            used = WriteZeros(buffer, used, ref zeros);
-            used = ShortNumbers.Write(buffer, used, ShortNumbers.ToZigzag(difference));
+            buffer[start] = (byte)(at - start - 1);
+            BinaryPrimitives.WriteUInt16LittleEndian(buffer[(start + 1)..], (ushort)changed);
+            start = used = at;
         }
 
-        return buffer[..WriteZeros(buffer, used, ref zeros)];
+        return buffer[..used];
     }
 
     /// <summary>Turns the newer reading in <paramref name="values"/> into the older one.</summary>
     /// <param name="offset">Where the values start in the reading, if they are only a part of it.</param>
     public static void StepBack(ReadOnlySpan<byte> delta, Span<ulong> values, int offset = 0)
     {
-        var (at, skipped) = Skip(delta, offset);
-        var value = skipped - offset;
-        while (at < delta.Length && value < values.Length)
+        for (int start = 0, first = -offset; start < delta.Length && first < values.Length; start += 1 + delta[start], first += GroupSize)
         {
-            var number = ShortNumbers.Read(delta, ref at);
-            if (number == 0)
+            if (first > -GroupSize && delta[start] != 0)
             {
-                value += (int)ShortNumbers.Read(delta, ref at);
-                continue;
+                StepBackGroup(delta[start..], values, first);
             }
-
-            values[value] = unchecked(values[value] - (ulong)ShortNumbers.FromZigzag(number));
-            value++;
         }
     }
 
-    /// <summary>Skips the first differences. Decoding them would take most of the time of a query for one counter.</summary>
-    /// <returns>How much was skipped. A run of zeros is skipped whole, so there may be more values than requested.</returns>
-    private static (int Bytes, int Values) Skip(ReadOnlySpan<byte> delta, int count)
+    /// <param name="first">The index of the group's first value in <paramref name="values"/>; negative if it precedes them.</param>
+    private static void StepBackGroup(ReadOnlySpan<byte> group, Span<ulong> values, int first)
     {
-        var (at, skipped) = (0, 0);
-        while (at < delta.Length && skipped < count)
+        var at = HeaderLength;
+        for (int changed = BinaryPrimitives.ReadUInt16LittleEndian(group[1..]); changed != 0; changed &= changed - 1)
         {
-            if (delta[at] == 0)
+            var index = first + BitOperations.TrailingZeroCount(changed);
+            if (index >= values.Length)
             {
-                at++;
-                skipped += (int)ShortNumbers.Read(delta, ref at);
+                return;
             }
-            else if (FindNumberEnds(delta[at..]) is not 0 and var ends && skipped + BitOperations.PopCount(ends) <= count)
+
+            var difference = ShortNumbers.FromZigzag(ShortNumbers.Read(group, ref at));
+            if (index >= 0)
             {
-                at += BitOperations.Log2(ends) + 1;
-                skipped += BitOperations.PopCount(ends);
-            }
-            else
-            {
-                _ = ShortNumbers.Read(delta, ref at);
-                skipped++;
+                values[index] = unchecked(values[index] - (ulong)difference);
             }
         }
-
-        return (at, skipped);
-    }
-
-    /// <returns>A bit for each of the first 16 bytes that ends a varint, up to the first run of zeros; 0 for a shorter span.</returns>
-    private static uint FindNumberEnds(ReadOnlySpan<byte> bytes)
-    {
-        if (bytes.Length < Vector128<byte>.Count)
-        {
-            return 0;
-        }
-
-        // Only the last byte of a varint has its high bit clear, and only the number zero contains a zero byte.
-        var block = Vector128.Create(bytes);
-        var ends = (~block).ExtractMostSignificantBits();
-        var zeros = Vector128.Equals(block, Vector128<byte>.Zero).ExtractMostSignificantBits();
-        var beforeFirstZero = unchecked(zeros - 1) & ~zeros;
-        return ends & beforeFirstZero;
-    }
-
-    private static int WriteZeros(Span<byte> buffer, int at, ref int zeros)
-    {
-        if (zeros == 0)
-        {
-            return at;
-        }
-
-        buffer[at++] = 0;
-        at = ShortNumbers.Write(buffer, at, (ulong)zeros);
-        zeros = 0;
-        return at;
     }
 }

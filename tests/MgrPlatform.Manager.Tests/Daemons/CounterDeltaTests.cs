@@ -6,7 +6,7 @@ public sealed class CounterDeltaTests
 {
     [Theory]
     [InlineData(0, 64)]
-    [InlineData(0.005, 64)] // The length of a run of zeros takes two bytes.
+    [InlineData(0.005, 64)] // Most groups are unchanged.
     [InlineData(0.5, 6)]
     [InlineData(0.5, 64)]
     [InlineData(1, 6)]
@@ -27,5 +27,21 @@ public sealed class CounterDeltaTests
             CounterDelta.StepBack(delta, values, offset);
             Assert.Equal(older[part], values);
         }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(16)]
+    [InlineData(33)]
+    public void The_largest_differences_fit_the_buffer_and_an_unchanged_reading_takes_no_space(int count)
+    {
+        var older = new ulong[count];
+        ulong[] newer = [.. Enumerable.Repeat(1UL << 63, count)];
+        var buffer = new byte[CounterDelta.MaxLength(count)];
+
+        Assert.Equal(0, CounterDelta.Encode(newer, newer, buffer).Length);
+        CounterDelta.StepBack(CounterDelta.Encode(older, newer, buffer), newer);
+        Assert.Equal(older, newer);
     }
 }
