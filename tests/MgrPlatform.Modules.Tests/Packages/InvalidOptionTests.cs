@@ -84,7 +84,7 @@ public sealed class InvalidOptionTests
 
         await host.Test.Backend.SetOptionAsync(Key, value, Token);
 
-        await host.UntilHealthAsync(Check, Key);
+        await host.UntilHealthAsync(Check, $"'ceph config set mgr {Key} VALUE'"); // With --force, it would accept another invalid value.
         await host.RefusesAsync("keep", null, Key);
         await host.AskAsync("module reload hello");
         await host.RefusesAsync("keep", null, Key);

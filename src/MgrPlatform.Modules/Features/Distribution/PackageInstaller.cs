@@ -210,8 +210,8 @@ internal sealed class PackageInstaller(
         {
             return old.Watch is null && installedCode.IsRepack(contents, sha256, old.Current) ? null : new CommandException(
                 Errno.Exists,
-                $"a different package of {module} {installed} is already installed; raise the version in its manifest, "
-                    + "or with --version when you pack it");
+                $"a different package of {module} {installed} is already installed; raise the version in its plugin.json, "
+                    + "or pack it with --version if it has no such file");
         }
 
         if (!install.IsUpgrade)

@@ -79,7 +79,7 @@ internal sealed class PackageTrial(
             from option in InvalidOption.FindAll(table, module, values, manager: null)
                 .Concat(HostOptions.FindInvalidRestrictions(module, declarations.Options, values))
             where IsStoredSecret(option) == areSecrets
-            select $"{option.Problem}; {agents.Secrets.AdviseOn(option, section)}";
+            select $"{option.Problem}; {agents.Secrets.AdviseOn(option, section, isNewCode: true)}";
         string[] problems =
         [
             .. Describe(shared, "mgr"), .. Describe(own, $"mgr.{env.Backend.Identity.ManagerId}"),

@@ -57,9 +57,10 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
         return stored.Select(static secret => secret.Value.Value).Concat(exposed.OfType<string>());
     }
 
-    /// <summary>The commands that replace an invalid value. The monitors may know another version's type, hence <c>--force</c>.</summary>
+    /// <summary>The commands that replace an invalid value.</summary>
     /// <param name="section">The section of the configuration database that has the value.</param>
-    public string AdviseOn(InvalidOption option, string section)
+    /// <param name="isNewCode">The monitors may still have another declaration, and then refuse a valid value without --force.</param>
+    public string AdviseOn(InvalidOption option, string section, bool isNewCode)
     {
         var secret = $"{option.Module} {option.Name}";
         if (Find(option.Module, option.Name) is not null)
@@ -68,7 +69,8 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
         }
 
         var removal = $"remove it with 'ceph config rm {section} {option.Key}'";
-        return option.IsSecret ? removal : $"correct it with 'ceph config set {section} {option.Key} VALUE --force', or {removal}";
+        var force = isNewCode ? " --force" : "";
+        return option.IsSecret ? removal : $"correct it with 'ceph config set {section} {option.Key} VALUE{force}', or {removal}";
     }
 
     /// <summary>Stores or (null) removes a secret, and then removes the option's value from the configuration database.</summary>

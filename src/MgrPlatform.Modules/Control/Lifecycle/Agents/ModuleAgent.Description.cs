@@ -66,5 +66,5 @@ internal sealed partial class ModuleAgent
     /// <summary>Takes a description that an earlier host stored, unless the module has been loaded meanwhile.</summary>
     public void Recall(ModuleDescription stored) => Interlocked.CompareExchange(ref _description, stored, null);
 
-    private string Describe(InvalidOption option) => $"{option.Problem}; {_shared.Secrets.AdviseOn(option, "mgr")}";
+    private string Describe(InvalidOption option) => $"{option.Problem}; {_shared.Secrets.AdviseOn(option, "mgr", isNewCode: false)}";
 }
