@@ -5,6 +5,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Runs;
 using MgrPlatform.Modules.Data.Backend;
+using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Features.Actions;
@@ -69,6 +70,25 @@ public sealed class WriterKeyTests : IAsyncDisposable
         Assert.False(File.Exists(writerKeyring));
         Assert.NotEqual(Path.GetDirectoryName(writerKeyring), Path.GetDirectoryName(keyring));
         Assert.Empty(_host.Backend.Clients);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_switch_to_act_mode_succeeds_only_when_the_run_with_the_read_only_key_is_replaced(bool loads)
+    {
+        var agent = await _host.RunAsync("files", "{}", static _ => { }, _agent.Plugin!.Capabilities);
+        var old = agent.Current!;
+        await _host.Get<ModuleModes>().ObserveAsync(agent.Plugin!, Token);
+        await _host.CallAsync(agent, "get_rados", Confined, old.Number);
+        _host.Starting = loads ? null : static () => throw new RunnerStartException("no interpreter", isPermanent: true);
+        var command = new JsonObject { ["prefix"] = "module mode", ["module"] = "files", ["mode"] = "act" };
+
+        var result = await _host.Get<Hosting.ModuleHost>().ExecuteAsync(new CommandRequest(command, default, CommandCaller.Local), Token);
+
+        Assert.Equal((loads, loads), (result.IsSuccess, agent.Current != old));
+        Assert.Matches(loads ? "^$" : "still has its read-only key.*no interpreter.*'ceph module reload files'$", result.Status);
+        old.Runner.Kill("it has exited");
     }
 
     [Fact]

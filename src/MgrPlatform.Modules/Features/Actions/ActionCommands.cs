@@ -102,12 +102,20 @@ internal sealed class ActionCommands(HostEnvironment env, ModuleDirectory module
         var wasObserved = modes.IsObserved(agent.Name);
         await modes.ActAsync(agent.Name, cancellationToken);
         var hasReaderKey = modes.Logins.HasRun(agent.Name, canWrite: false);
-        if (hasReaderKey || (wasObserved && agent.State is ModuleState.Failed or ModuleState.Unsupported))
+
+        // Only a new run gets another key, and the mode may have caused the failure.
+        var problem = hasReaderKey || (wasObserved && agent.State is ModuleState.Failed or ModuleState.Unsupported)
+            ? await agent.ReloadAsync(cancellationToken)
+            : null;
+        var warning = wasObserved ? WarnOfStoredData(agent) : "";
+        if (problem is not null && agent.Current is { } run && modes.Logins.Find(agent.Name, run.Number) == RadosKey.Reader)
         {
-            agent.Post(new ModuleInput.Reload()); // Only a new run gets another key, and the mode may have caused the failure.
+            var error = $"module '{agent.Name}' is in act mode, but still has its read-only key for librados, because it was not "
+                + $"reloaded: {problem}; correct that, and run '{env.Options.Hints.Line($"module reload {agent.Name}")}'";
+            return CommandResult.Failure(Errno.Invalid, $"{error}\n{warning}".TrimEnd());
         }
 
-        var warning = wasObserved ? WarnOfStoredData(agent) : "";
+        warning = problem is null ? warning : $"warning: module '{agent.Name}' was not reloaded: {problem}\n{warning}".TrimEnd();
         return CommandResult.Success($"module '{agent.Name}' is in act mode: its changes are sent from now on\n", warning);
     }
 
