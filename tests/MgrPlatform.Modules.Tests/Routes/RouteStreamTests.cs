@@ -129,6 +129,31 @@ public sealed class RouteStreamTests : StreamingHost
     }
 
     [Fact]
+    public async Task An_upload_that_a_reload_aborts_has_the_reason_in_its_response_and_in_the_log()
+    {
+        const string Reason = "was aborted: module 'files' is being reloaded or stopped";
+        var (old, reached) = (Files.Current!, new TaskCompletionSource());
+        Handler = call =>
+        {
+            SucceedAnyway(call);
+            reached.SetResult();
+        };
+        var sending = CallAsync("PUT", new MessageBody { Pipe = new BodyPipe() });
+        await reached.Task;
+
+        var reloading = Files.ReloadAsync(Token);
+        await AdvanceUntilAsync(sending, 0.1);
+
+        var (head, body) = await sending;
+        Assert.Equal((503, "1"), ((int)head["status"]!, $"{head["headers"]!["retry-after"]}"));
+        Assert.Equal($"the request {Reason}; retry later", $"{JsonElement.Parse(body.Bytes.Span).GetProperty("detail")}");
+        await LoggedAsync($"a request to the route 'PUT /file' {Reason}");
+        await AdvanceUntilAsync(old.Drained, 0.1);
+        Assert.Null(await reloading);
+        old.Runner.Kill("it has exited");
+    }
+
+    [Fact]
     public async Task A_large_response_that_was_returned_whole_outlasts_its_run()
     {
         Handler = static call => call.Reply("{}", new MessageBody { Bytes = new byte[3 << 20] });

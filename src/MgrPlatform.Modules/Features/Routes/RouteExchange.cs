@@ -119,10 +119,19 @@ internal sealed class RouteExchange(
         {
             run.Failures.ReportTimeout(_handler, $"the {_handler} was aborted: {failure.Message}");
         }
+        else
+        {
+            agent.Log.Write(LogLevel.Information, ModuleLog.HostSource, $"a request to the {_handler} was aborted: {failure.Message}");
+        }
 
-        return failure.Errno == -Errno.TooLong
-            ? RouteProblems.TooLarge(match.Route, maxLength)
-            : throw new ModuleCallException(failure.Errno, $"the request was aborted: {failure.Message}");
+        // A reload gives a response and not an error, because 'rest' hides the text of that error from a module's keys.
+        var message = $"the request was aborted: {failure.Message}";
+        return failure.Errno switch
+        {
+            -Errno.TooLong => RouteProblems.TooLarge(match.Route, maxLength),
+            -Errno.TryAgain => RouteProblems.RetryLater(503, message),
+            _ => throw new ModuleCallException(failure.Errno, message),
+        };
     }
 
     /// <summary>The details of a failure go to the module's log, and not to the HTTP client.</summary>

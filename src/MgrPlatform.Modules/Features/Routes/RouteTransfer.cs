@@ -136,7 +136,7 @@ internal sealed class RouteTransfer
 
         if (!pipe.Ended.IsCompleted)
         {
-            Abort(new ModuleCallException(-Errno.TryAgain, $"module '{run.Plugin.Name}' is being reloaded or stopped; try again"));
+            Abort(new ModuleCallException(-Errno.TryAgain, $"module '{run.Plugin.Name}' is being reloaded or stopped"));
         }
     }
 
