@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Features.Background;
 internal sealed class FirstNotifier(HostEnvironment env, ModuleDirectory modules) : IHostFeature
 {
     private readonly Lock _lock = new();
-    private readonly StatisticsGate _statistics = new(env.Backend);
+    private readonly StatisticsGate _statistics = new(env);
     private readonly List<ModuleRun> _waiting = [];
 
     public void Register(FeatureRegistry registry)

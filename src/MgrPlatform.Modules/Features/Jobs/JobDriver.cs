@@ -51,7 +51,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
         _modes = modes;
         _signals = signals;
         _stopping = signals.Stopping;
-        _statistics = new StatisticsGate(env.Backend);
+        _statistics = new StatisticsGate(env);
         _loop = new WorkLoop(env, this, error => Failed(env.Logger, error));
     }
 
@@ -81,7 +81,7 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
         Peek(agent.Name).Where(static job => !job.IsFinished && job.Error is not ("" or WorkCall.Exited)).Select(JobCaller.FailureKey);
 
     public bool IsHeldBack(ModuleAgent agent) =>
-        new StatisticsGate(_env.Backend).IsCollecting() && Peek(agent.Name).Exists(static job => job.IsActive);
+        new StatisticsGate(_env).HoldsBack(agent.Current) && Peek(agent.Name).Exists(static job => job.IsActive);
 
     public Task<bool> IsSettledAsync(string module) => _loop.AskAsync(module, () =>
     {
@@ -214,10 +214,10 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IModule
     private bool IsRunning(string module) => FindServingRun(module) is not null;
 
     private JobContext ContextOf(string module, ModuleRun? run) => new(
-        _env.WorkNow(), _env.Clock(), run is not null && !_statistics.IsCollecting(),
+        _env.WorkNow(), _env.Clock(), run is not null && !_statistics.HoldsBack(run),
         run is null ? [] : JobDeclaration.ConcurrencyIn(run.Declarations), _modes.IsObserved(module));
 
-    private string? FindObstacle(string module) => IsRunning(module) ? _statistics.FindCause() : "the module";
+    private string? FindObstacle(string module) => FindServingRun(module) is { } run ? _statistics.FindCause(run) : "the module";
 
     private IEnumerable<JobStatus> StatusOf(string module) =>
         StatusOf(module, _entries.GetValueOrDefault(module)?.Machine is { IsLoaded: true } machine ? machine.Jobs : Peek(module));

@@ -39,7 +39,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IModule
         _triggers = triggers;
         _health = health;
         _stopping = signals.Stopping;
-        _statistics = new StatisticsGate(env.Backend);
+        _statistics = new StatisticsGate(env);
         _loop = new WorkLoop(env, this, error => Failed(env.Logger, error));
     }
 
@@ -96,7 +96,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IModule
         select schedule.Name;
 
     public bool IsHeldBack(ModuleAgent agent) =>
-        agent.Declarations.All<ScheduleDeclaration>().Any() && new StatisticsGate(_env.Backend).IsCollecting();
+        agent.Declarations.All<ScheduleDeclaration>().Any() && new StatisticsGate(_env).HoldsBack(agent.Current);
 
     public Task<bool> IsSettledAsync(string module) =>
         _loop.AskAsync(module, () => _entries.GetValueOrDefault(module)?.Values.All(static entry => entry.Machine.IsSettled) ?? true);
@@ -141,7 +141,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IModule
     private Task<DateTimeOffset?> FindNextDueAsync() => _loop.AskAsync(() =>
     {
         _loop.TickAll();
-        var isBusy = AllEntries.Any(entry => !entry.Machine.IsSettled || _statistics.IsCollecting());
+        var isBusy = AllEntries.Any(entry => !entry.Machine.IsSettled || _statistics.HoldsBack(_modules.Find(entry.Module)?.Current));
         return isBusy ? DateTimeOffset.MinValue : AllEntries.Min(static entry => entry.Machine.WakeAt);
     });
 
@@ -212,7 +212,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IModule
         var pause = store.Pause;
         var settings = new ScheduleSettings(timing, isReady, pause is { IsPaused: true }, pause?.Since ?? default)
         {
-            Obstacle = _statistics.FindCause(),
+            Obstacle = _statistics.FindCause(agent.Current),
         };
         return new ScheduleStatus(agent.Name, schedule, settings.At(Now), record, isEnabled, problem);
     }
