@@ -288,16 +288,21 @@ class Plugin:
         return ProtocolFailure(message, **data)
 
     def _where(self, e: BaseException) -> "Optional[Tuple[str, int]]":
-        if isinstance(e, SyntaxError) and e.filename and os.path.abspath(e.filename).startswith(self.path + os.sep):
+        if isinstance(e, SyntaxError) and e.filename and self._contains(e.filename):
             return e.filename, e.lineno or 0
         found = None
+        libraries = os.path.join(self.path, "site-packages", "")
         trace: "Optional[TracebackType]" = e.__traceback__
         while trace is not None:
-            file = os.path.abspath(trace.tb_frame.f_code.co_filename)
-            if file.startswith(self.path + os.sep):
+            file = os.path.normpath(trace.tb_frame.f_code.co_filename)
+            if self._contains(file) and not file.startswith(libraries):
                 found = file, trace.tb_lineno
             trace = trace.tb_next
         return found
+
+    def _contains(self, file: str) -> bool:
+        """Names such as '<frozen os>' and 'rados.pyx' are not relative to the working directory, which is the module's."""
+        return os.path.normpath(file).startswith(self.path + os.sep)
 
 
 _HERE = os.path.dirname(os.path.abspath(__file__)) + os.sep

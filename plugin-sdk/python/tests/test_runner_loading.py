@@ -102,6 +102,18 @@ class Module(MgrModule):
         self.assertIn("JSONDecodeError", caught.exception.data["traceback"])
         self.assertNotIn("mgrp_runtime", caught.exception.data["traceback"])
 
+    def test_a_failure_in_a_library_or_in_code_without_a_file_names_the_modules_own_line(self):
+        for call in "os.makedirs('/dev/null/a')", "exec('(')", "exec(compile('1 / 0', 'rados.pyx', 'exec'))", "library.fail()":
+            with self.subTest(call):
+                plugins, app = Plugins(self), f"import os, library\nos.chdir(os.path.dirname(__file__))\n{call}\n"
+                folder = plugins.write("hello", {"module.py": "import app\n", "app.py": app})
+                plugins.write("hello/site-packages", {"library.py": "def fail():\n    raise ValueError\n"})
+                runner = RunnerProcess(folder)
+                self.addCleanup(runner.close)
+                with self.assertRaises(CallFailed) as caught:
+                    runner.initialize()
+                self.assertEqual((os.path.basename(caught.exception.data["file"]), caught.exception.data["line"]), ("app.py", 3))
+
     def test_a_missing_package_is_named_with_the_interpreter(self):
         runner = self.start("import no_such_package\n", initialize=False)
         with self.assertRaises(CallFailed) as caught:
