@@ -25,6 +25,24 @@ _CLIENT_OPTIONS = {
 # Several of Ceph's modules always have a client, which is mostly idle. The login has the option if the operator has set it.
 _CEPH_MODULE_DEFAULTS = {"ms_async_op_threads": "1"}
 
+_OLD_LIBRADOS = (
+    "librados on this host is too old to read the keyring of {name}, which has a key of type aes256k. Install the python3-rados "
+    "of the cluster's release, and reload the module.")
+
+
+def _has_unreadable_key(client: "Any") -> bool:
+    """A librados without aes256k rejects a whole keyring that has such a key, and reports only an I/O error."""
+    if client.conf_get("mon_auth_emergency_allowed_ciphers") is not None:  # This option was added together with aes256k.
+        return False
+    import re
+    for path in re.split("[,;]", client.conf_get("keyring") or ""):
+        try:
+            with open(path.strip(), "rb") as keyring:
+                return re.search(rb'(?m)^\s*key\s*=\s*"?Ag', keyring.read()) is not None
+        except OSError:
+            continue  # librados also uses the first file that it can open.
+    return False
+
 
 def client_options(login: "Any", is_ceph_module: bool) -> dict[str, str]:
     defaults = _CEPH_MODULE_DEFAULTS if is_ceph_module else {}
@@ -85,8 +103,13 @@ class Librados:
         client = rados.Rados(name=login["name"], clustername=login["cluster"], conffile=login["conf"])
         for option, value in client_options(login, self._host.is_ceph_module).items():
             client.conf_set(option, value)
-        with coarse_timers():
-            client.connect()
+        try:
+            with coarse_timers():
+                client.connect()
+        except Exception as e:
+            if _has_unreadable_key(client):
+                raise NoClusterAccess(_OLD_LIBRADOS.format(name=login["name"])) from e
+            raise
         try:
             self._host.register_client(None, client.get_addrs())
         except BaseException:

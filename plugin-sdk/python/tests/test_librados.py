@@ -74,6 +74,31 @@ class ModulesOwnClient(unittest.TestCase):
                                ("keyring", "/k"), ("admin_socket", ""), ("mon_client_log_interval", "3")])
         self.assertEqual(self.cluster.clients, [("probe", "10.0.0.1:0/1")])
 
+    def test_a_key_that_an_old_librados_cannot_read_is_named_as_the_cause(self):
+        rados = RADOS + """
+class Rados(Rados):
+    def conf_get(self, name):
+        return dict(self.did[1:]).get(name)
+    def connect(self):
+        raise OSError(5, "error connecting to the cluster")
+"""
+        module = MODULE + """
+    @CLIReadCommand("try")
+    def attempt(self):
+        try:
+            self.rados
+        except Exception as error:
+            return 0, "%s: %s" % (type(error).__name__, error), ""
+"""
+        explained = "^NoClusterAccess: .*too old.*mgr.x.*aes256k.*Install the python3-rados"
+        recent = {"mon_auth_emergency_allowed_ciphers": ""}
+        for key, options, expected in ("AgD0", {}, explained), ("AQD0", {}, "^OSError"), ("AgD0", recent, "^OSError"):
+            with self.subTest(key=key, options=options):
+                folder = Plugins(self).write("keys", {"keyring": "[mgr.x]\n\tkey = %s\n" % key})
+                login = dict(LOGIN, options=dict(options, keyring="/missing,%s/keyring" % folder))
+                runner = self.start(login, {"rados.py": rados, "module.py": module})
+                self.assertRegex(runner.command("try")["stdout"], expected)
+
     def test_a_ceph_module_gets_one_messenger_thread_unless_the_operator_has_set_a_number(self):
         for options, threads in ({}, "1"), ({"ms_async_op_threads": "3"}, "3"):
             with self.subTest(options):
