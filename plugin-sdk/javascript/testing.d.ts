@@ -77,7 +77,8 @@ export class Cluster implements AsyncDisposable {
     command: string | Record<string, unknown>, output?: unknown, options?: { daemon?: string; errno?: number; message?: string },
   ): Promise<void>;
   /**
-   * Calls a route of the module, by default with a full key named `test`. A `Uint8Array` is sent as it is, and any other body as JSON.
+   * Calls a route of the module, by default with a full key named `test`. Bytes, a stream, a `Blob`, `FormData` and
+   * `URLSearchParams` are sent as `fetch` sends them, and any other body as JSON.
    * The status is 403 if the key lacks the route's permission. For an event stream or a response above 64 MiB, use `stream`.
    */
   request(

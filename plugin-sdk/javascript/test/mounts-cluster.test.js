@@ -3,6 +3,7 @@
 // Mounted applications on a real manager. It is the mgrp that MGRP names, or the first in the PATH.
 
 const assert = require('node:assert/strict');
+const { Readable } = require('node:stream');
 const { test } = require('node:test');
 const { Cluster } = require('../testing.js');
 const { pluginFolder } = require('./fake-host.js');
@@ -33,6 +34,7 @@ const MODULE = `
   const fetch = () => (request, env) => ({
     '/who': () => new Response(env.caller + ' ' + env.keyKind + ' ' + env.basePath),
     '/echo': () => new Response(request.body),
+    '/typed': async () => new Response(request.headers.get('content-type') + ' ' + await request.text()),
     '/events': () => {
       left.fetch.resolve(once(request.signal, 'abort'));
       return new Response(new ReadableStream({ start: (events) => events.enqueue('data: 1\\n\\n') }), { headers: EVENTS });
@@ -76,6 +78,21 @@ test('Mounted applications on a manager in observe mode', async (t) => {
       assert.equal((await cluster.json('module actions probe')).at(-1).trigger, `route 'POST ${path}/{**path}' by test`);
     });
   }
+
+  await t.test('Forms, blobs, buffers and streams are sent as fetch sends them', async () => {
+    const send = async (body, headers) => (await cluster.request('POST', '/fetch/typed', body, { headers })).text;
+    const [form, bytes] = [new FormData(), new TextEncoder().encode('hello')];
+    form.append('file', new Blob([bytes]), 'a.txt');
+
+    assert.match(await send(form), /^multipart\/form-data; ?boundary=(\S+) --\1\r\n.*filename="a.txt".*hello/s);
+    assert.equal(await send(new URLSearchParams({ a: '1' })), 'application/x-www-form-urlencoded;charset=UTF-8 a=1');
+    assert.equal(await send(new Blob([bytes], { type: 'text/csv' })), 'text/csv hello');
+    assert.equal(await send(new Blob([bytes], { type: 'text/csv' }), { 'Content-Type': 'text/plain' }), 'text/plain hello');
+    for (const body of [bytes, bytes.buffer, new DataView(bytes.buffer), new Blob([bytes]).stream(), Readable.from([bytes])]) {
+      assert.equal(await send(body, new Headers({ 'content-type': 'text/plain' })), 'text/plain hello');
+    }
+    assert.equal(await send('hello'), 'application/json "hello"');
+  });
 
   await t.test('A reload calls the factory once more', async () => {
     const { text } = await cluster.request('GET', '/listener/runs');

@@ -6,11 +6,21 @@ const { resolve } = require('node:path');
 const { createInterface } = require('node:readline');
 const { fileURLToPath } = require('node:url');
 
-/** @typedef {{ headers?: Record<string, string>, caller?: string, keyKind?: string }} RequestOptions */
+/** @typedef {{ headers?: Record<string, string> | Headers, caller?: string, keyKind?: string }} RequestOptions */
 
 const ENOENT = 2;
 const EIO = 5;
 const STOP_TIMEOUT_MS = 60_000;
+
+/**
+ * Whether `fetch` has an encoding for this body. As JSON, its content would be lost.
+ * @param {unknown} body
+ * @returns {body is ConstructorParameters<typeof Response>[0]}
+ */
+function isFetchBody(body) {
+  return [ArrayBuffer, Blob, FormData, URLSearchParams].some((type) => body instanceof type)
+    || ArrayBuffer.isView(body) || Symbol.asyncIterator in Object(body);
+}
 
 /** @param {string | URL} location */
 function pathOf(location) {
@@ -173,8 +183,10 @@ class Cluster {
   }
 
   /** @param {string} form @param {string} method @param {string} path @param {unknown} body @param {RequestOptions} [options] */
-  #request(form, method, path, body, { headers, caller, keyKind } = {}) {
-    const content = body instanceof Uint8Array ? { body_base64: Buffer.from(body).toString('base64') } : { body };
+  async #request(form, method, path, body, { headers: given, caller, keyKind } = {}) {
+    const encoded = isFetchBody(body) ? new Response(body) : undefined;
+    const content = encoded ? { body_base64: Buffer.from(await encoded.arrayBuffer()).toString('base64') } : { body };
+    const headers = { ...Object.fromEntries(encoded?.headers ?? []), ...(given instanceof Headers ? Object.fromEntries(given) : given) };
     return this.#call({ call: 'request', form, method, path, headers, caller, key_kind: keyKind, ...content });
   }
 
