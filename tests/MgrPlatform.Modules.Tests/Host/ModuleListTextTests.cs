@@ -7,6 +7,18 @@ public sealed class ModuleListTextTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task The_summary_of_a_module_names_its_data_directory()
+    {
+        await using var host = await PlannerHost.StartAsync();
+
+        var lines = (await host.SayAsync("module info planner --format plain")).OutputText.Split('\n');
+
+        var path = lines.Single(static line => line.StartsWith("Data dir:", StringComparison.Ordinal))["Data dir:".Length..].Trim();
+        Assert.EndsWith("/data/planner", path, StringComparison.Ordinal);
+        Assert.True(Directory.Exists(path), path);
+    }
+
+    [Fact]
     public async Task A_disabled_module_that_would_not_load_is_listed_with_the_reason()
     {
         await using var test = await TestModuleHost.StartAsync(

@@ -29,7 +29,7 @@ internal sealed class ModuleCommands(
     private static readonly string[] OptionalColumns = ["SINCE", "P99", "PID", "CALLS", "CPU", "DENIED", "LANGUAGE"];
 
     private readonly ModuleReplies _replies = new(env, sandboxes, modes, packages, routes);
-    private readonly ModuleSummary _summary = new(features, sandboxes, modes, packages, routes);
+    private readonly ModuleSummary _summary = new(env.Options, features, sandboxes, modes, packages, routes);
 
     public void Register(FeatureRegistry registry)
     {

@@ -6,6 +6,7 @@ using MgrPlatform.Modules.Control.Lifecycle.Agents;
 using MgrPlatform.Modules.Control.Lifecycle.Stores;
 using MgrPlatform.Modules.Data.Basics;
 using MgrPlatform.Modules.Data.Catalog;
+using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Features.Actions;
 using MgrPlatform.Modules.Features.Distribution;
@@ -17,7 +18,8 @@ namespace MgrPlatform.Modules.Features.Administration;
 
 /// <summary><c>module info</c> for a person. Programs read the JSON form.</summary>
 internal sealed class ModuleSummary(
-    FeatureRegistry features, SandboxPlanner sandboxes, ModuleModes modes, InstalledPackages packages, RouteLocator routes)
+    ModuleHostOptions options, FeatureRegistry features, SandboxPlanner sandboxes, ModuleModes modes, InstalledPackages packages,
+    RouteLocator routes)
 {
     public string Of(ModuleAgent agent, KeySnapshot store)
     {
@@ -58,6 +60,7 @@ internal sealed class ModuleSummary(
         }
 
         yield return ("Folder:", status.Folder);
+        yield return ("Data dir:", Path.GetFullPath(options.DataFolderOf(status.Name)));
         yield return ("Hides:", string.Join(", ", status.Availability.Source.Hidden.Select(static hidden => hidden.Path)));
         yield return ("Note:", status.Availability.SourceNote);
         yield return ("State:", $"{status.State.ToString().ToLowerInvariant()} since {Time(status.Since)}");
