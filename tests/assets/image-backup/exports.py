@@ -215,7 +215,7 @@ def check_trace(clients, replaced_at):
 def install(hosts):
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
-    hosts.ceph(f"config set mgr mgr/rest/server_port {port}")
+    hosts.ceph(f"config set mgr mgr/rest/server_port {port} --force")  # A new manager may not know the option yet.
     os.mkdir("image_backup")
     shutil.copy(EXAMPLE / "plugin.json", "image_backup")
     shutil.copy(EXAMPLE / "module.py", "image_backup/example.py")
