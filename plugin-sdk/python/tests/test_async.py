@@ -382,8 +382,10 @@ class OtherModules(RunnerTest):
 
     def test_a_command_is_awaited_below_the_decorators_of_cephs_object_format(self):
         path = os.path.join(os.environ.get("MGRP_CEPH_ROOTS", "/tmp"), "ceph20/usr/share/ceph/mgr/object_format.py")
-        if not os.path.exists(path) or not importlib.util.find_spec("yaml"):
-            self.skipTest("Ceph 20.2's object_format or PyYAML is not installed")
+        if not os.path.exists(path):
+            self.skipTest("Ceph 20.2's object_format is not installed")
+        if not importlib.util.find_spec("yaml"):
+            self.skipTest("needs PyYAML")
         runner = self.start({"module.py": RESPONDING, "object_format.py": Path(path).read_text()})
 
         self.assertEqual(runner.command("refuse")["retval"], -errno.EBUSY)
