@@ -8,6 +8,12 @@ from .step import Step, Uses
 from .suite_steps import BUILD_TYPESCRIPT
 from .toolchains import MATRIX
 
+# Without bytecode for this version of Python, each of several hundred runners would compile the SDK.
+PYTHON_SUITE = '''
+python3 -m compileall -q plugin-sdk/python/{*.py,mgrp_runtime}
+exec .ci/suite python plugin-sdk/python/tests
+'''
+
 
 def rows(context: Context, unpack: Step) -> list[Step]:
     old_system = ['tests/assets/toolchains/old-system.sh', str(context.mgrp), str(conda_prefix('matrix/old-system'))]
@@ -34,7 +40,7 @@ def interpreters(context: Context, environment: str, unpack: Step) -> list[Step]
 
     javascript = step('javascript', ['.ci/suite', 'javascript', 'plugin-sdk/javascript/test'], [], [unpack, BUILD_TYPESCRIPT])
     return [
-        step('python', ['.ci/suite', 'python', 'plugin-sdk/python/tests'], ['ci', 'node'], [unpack]),
+        step('python', ['bash', '-ec', PYTHON_SUITE], ['ci', 'node'], [unpack]),
         *([javascript] if 'nodejs' in MATRIX[environment] else []),
         step('modules', ['tests/assets/toolchains/generated-modules.sh', context.mgrp, prefix], ['jq'], [unpack]),
     ]

@@ -3,9 +3,11 @@
 import os
 import sys
 import unittest
+from unittest import mock
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
+from fake_host import Plugins  # noqa: E402
 from runner_case import RunnerTest  # noqa: E402
 
 
@@ -47,7 +49,13 @@ class Module(MgrModule):
         self.assertIsNone(runner.wait_message(lambda m, p: m == "serve_ended")["error"])
 
     def test_an_idle_module_is_small(self):
-        runner = self.start()
+        # A host gives each module a cache. The first start fills it, and the compiler's freed memory would count there.
+        cache = Plugins(self).write("cache", {})
+        with mock.patch.dict(os.environ, MGRP_CACHE_DIR=cache):
+            first = self.start()
+            first.command("hello")
+            first.close()
+            runner = self.start()
         runner.command("hello")
         with open("/proc/%d/smaps_rollup" % runner.process.pid) as f:
             pss = next(int(line.split()[1]) for line in f if line.startswith("Pss:"))
