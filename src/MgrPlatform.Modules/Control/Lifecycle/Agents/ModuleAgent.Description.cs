@@ -1,6 +1,7 @@
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Data.Catalog;
 using MgrPlatform.Modules.Data.Options;
+using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Runs.Declarations;
 
 namespace MgrPlatform.Modules.Control.Lifecycle.Agents;
@@ -39,7 +40,7 @@ internal sealed partial class ModuleAgent
     /// <summary>A message with the remedy for each stored value that keeps the module from working.</summary>
     public IEnumerable<string> DescribeInvalidOptions()
     {
-        if (DeclaredBy is not { } plugin)
+        if (DeclaredBy is not { } plugin || !HasOptionsIn(OptionsFor(plugin)))
         {
             return [];
         }
@@ -56,7 +57,7 @@ internal sealed partial class ModuleAgent
         HostOptions.FindInvalidRestrictions(Name, declarations.Options, OptionsFor(plugin)).Select(Describe);
 
     /// <summary>The module works with these values, because stopping it would do more harm than a log with other lines.</summary>
-    public IEnumerable<string> DescribeInvalidLogOptions() => Loaded is { } run
+    public IEnumerable<string> DescribeInvalidLogOptions() => Loaded is { } run && HasOptionsIn(_env.Backend.Options)
         ? OptionTable.EveryModule.Select(option => run.Options.CheckForHost(Name, option.Name, _env.Backend.Options))
             .OfType<InvalidOption>().Select(Describe)
         : [];
@@ -65,6 +66,9 @@ internal sealed partial class ModuleAgent
 
     /// <summary>Takes a description that an earlier host stored, unless the module has been loaded meanwhile.</summary>
     public void Recall(ModuleDescription stored) => Interlocked.CompareExchange(ref _description, stored, null);
+
+    /// <summary>The health checks ask about every module in each turn, and most modules have no stored value.</summary>
+    private bool HasOptionsIn(KeySnapshot stored) => stored.Below(StoreKey.PrefixOf(Name)).Any();
 
     private string Describe(InvalidOption option) => $"{option.Problem}; {_shared.Secrets.AdviseOn(option, "mgr", isNewCode: false)}";
 }
