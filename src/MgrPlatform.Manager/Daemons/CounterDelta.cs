@@ -1,5 +1,5 @@
-using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.InteropServices;
 using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Manager.Daemons;
@@ -42,7 +42,7 @@ internal static class CounterDelta
             }
 
             buffer[start] = (byte)(at - start - 1);
-            BinaryPrimitives.WriteUInt16LittleEndian(buffer[(start + 1)..], (ushort)changed);
+            MemoryMarshal.Write(buffer[(start + 1)..], (ushort)changed);
             start = used = at;
         }
 
@@ -66,7 +66,7 @@ internal static class CounterDelta
     private static void StepBackGroup(ReadOnlySpan<byte> group, Span<ulong> values, int first)
     {
         var at = HeaderLength;
-        for (int changed = BinaryPrimitives.ReadUInt16LittleEndian(group[1..]); changed != 0; changed &= changed - 1)
+        for (int changed = MemoryMarshal.Read<ushort>(group[1..]); changed != 0; changed &= changed - 1)
         {
             var index = first + BitOperations.TrailingZeroCount(changed);
             if (index >= values.Length)
