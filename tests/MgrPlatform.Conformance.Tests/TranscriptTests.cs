@@ -5,6 +5,7 @@ using MgrPlatform.Conformance.Tests.Transcripts;
 namespace MgrPlatform.Conformance.Tests;
 
 /// <summary>Each SDK's real runner, held to each conversation of plugin-sdk/protocol/transcripts.</summary>
+[Trait("tier", "slow")]
 public sealed class TranscriptTests
 {
     private static readonly string[] Main = ["calls-that-read", "documents", "load-error", "opening"];

@@ -6,6 +6,7 @@ using MgrPlatform.TestKit;
 namespace MgrPlatform.Plugins.Rest.Tests;
 
 /// <summary>Tries each kind of key with every method on every path of the route table.</summary>
+[Trait("tier", "slow")]
 public sealed class KeyMatrixTests
 {
     private const string Quotas = "/api/v2/module/quotas";

@@ -18,6 +18,7 @@ using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 namespace MgrPlatform.Modules.Tests.Actions;
 
 /// <summary>Calls every method of the host. A new method fails here until it has a row in <see cref="Samples"/>.</summary>
+[Trait("tier", "slow")]
 public sealed class CallGuardTests : IAsyncLifetime
 {
     private const string Declarations = """

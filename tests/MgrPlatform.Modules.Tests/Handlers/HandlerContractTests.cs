@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Tests.Handlers;
 
 /// <summary>Each kind of handler replies and fails in the same way in every language.</summary>
+[Trait("tier", "slow")]
 public sealed partial class HandlerContractTests
 {
     private const string Rows = """[{"name":"a","price":12.5},{"name":"b","price":2.675}]""";

@@ -3,6 +3,7 @@ using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Host;
 
+[Trait("tier", "slow")]
 public sealed class JsonFormTests
 {
     private const string Plain = """{"format":1,"stored_json":"plain"}""";

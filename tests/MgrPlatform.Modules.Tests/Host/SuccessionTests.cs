@@ -5,6 +5,7 @@ using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Host;
 
+[Trait("tier", "slow")]
 public sealed class SuccessionTests
 {
     private const string Code = """

@@ -7,6 +7,7 @@ using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Jobs;
 
+[Trait("tier", "slow")]
 public sealed class JobHostTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

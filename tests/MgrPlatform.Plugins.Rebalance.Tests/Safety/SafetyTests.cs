@@ -8,6 +8,7 @@ namespace MgrPlatform.Plugins.Rebalance.Tests.Safety;
 /// The production module on random clusters with random faults. <see cref="MoveAudit"/> checks each of its changes, and each test checks
 /// the outcome. The output of a failed test lists the events and the jobs' messages.
 /// </summary>
+[Trait("tier", "slow")]
 public sealed class SafetyTests
 {
     private const int DisturbedTicks = 25;
