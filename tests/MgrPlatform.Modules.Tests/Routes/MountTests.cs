@@ -238,7 +238,7 @@ public sealed class MountTests : IAsyncLifetime
 
         _host.Time.Advance(TimeSpan.FromSeconds(30));
 
-        var error = await waiting;
+        var error = await waiting.WaitAsync(TimeSpan.FromMinutes(1), Token);
         Assert.Equal(-Errno.TryAgain, error.Errno);
         Assert.Contains("its mounted application did not start within 30 s", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(runner.Calls, static call => call.Method == "route");

@@ -117,12 +117,13 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
         }
 
         var limit = run.IsDebugged ? Timeout.InfiniteTimeSpan : run.Limits.StartTimeout;
+        using var deadline = new CancellationTokenSource(limit, shared.Env.Time);
         try
         {
-            await run.Runner.Begin("await_mounts", static _ => { }).Reply.WaitAsync(limit, shared.Env.Time);
+            await run.Runner.Begin("await_mounts", static _ => { }).Reply.WaitAsync(deadline.Token);
             return true;
         }
-        catch (TimeoutException)
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
             if (run.Phase == RunPhase.Starting)
             {
