@@ -126,7 +126,7 @@ public sealed class ObserveModeTests : IAsyncDisposable
 
         var error = await Record.ExceptionAsync(() => SendAsync(_host.Add("rest", Gateway), """{"prefix": "watched change"}""", "mgr"));
 
-        const string Refusal = "module 'watched' is in observe mode, so 1 change(s) were recorded and not sent; "
+        const string Refusal = "module 'watched' is in observe mode, so its changes were recorded and not sent; "
             + "to allow changes, run: ceph module mode watched act";
         Assert.Equal(fails ? Refusal : null, error?.Message);
     }

@@ -109,10 +109,10 @@ internal sealed class ActionGate(HostEnvironment env, ModuleModes modes, ActionL
             var kept = observed.TakeLast(count).ToList();
 
             // Entries that the log has dropped in the meantime may have been those of this request.
-            var held = count - kept.Count + kept.Count(action => ActionTriggers.MayInclude(action.Trigger, trigger));
-            if (held > 0)
+            if (kept.Count < count || kept.Exists(action => ActionTriggers.MayInclude(action.Trigger, trigger)))
             {
-                throw NotMade(module, $"{held} change(s) were recorded and not sent");
+                // The message has no number, because concurrent requests can have the same trigger.
+                throw NotMade(module, "its changes were recorded and not sent");
             }
         }
     }
