@@ -102,8 +102,11 @@ public sealed class ManifestReaderTests
     [InlineData("\"capabilities\": []", "capabilities: must be an object")]
     [InlineData(
         "\"capabilities\": {\"documents\": \"osd_map\"}",
-        "capabilities.documents: must be a list of names, such as [\"osd_map\"] or [\"*\"]")]
-    [InlineData("\"capabilities\": {\"remote\": [\"\"]}", "capabilities.remote: must be a list of names, such as [\"osd_map\"] or [\"*\"]")]
+        "capabilities.documents: must be a list such as [\"osd_map\"] or [\"*\"]")]
+    [InlineData(
+        "\"capabilities\": {\"remote\": [\"\"]}",
+        "capabilities.remote: must be a list such as [\"devicehealth.show_device_metrics\"] or [\"*\"]")]
+    [InlineData("\"capabilities\": {\"store\": true}", "capabilities.store: must be a list such as [\"state/\"] or [\"*\"]")]
     [InlineData("\"capabilities\": {\"health\": 1}", "capabilities.health: must be true or false")]
     [InlineData(
         "\"capabilities\": {\"documets\": []}",

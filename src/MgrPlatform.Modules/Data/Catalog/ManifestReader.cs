@@ -251,11 +251,11 @@ public static partial class ManifestReader
             var radosWrite = Flag(section, "rados_write");
             return new PluginCapabilities
             {
-                Documents = Names(section, "documents"),
-                Commands = Names(section, "commands"),
-                Store = Names(section, "store"),
-                Remote = Names(section, "remote"),
-                Options = Names(section, "options"),
+                Documents = Names(section, "documents", example: "osd_map"),
+                Commands = Names(section, "commands", example: "osd pool set"),
+                Store = Names(section, "store", example: "state/"),
+                Remote = Names(section, "remote", example: "devicehealth.show_device_metrics"),
+                Options = Names(section, "options", example: "balancer"),
                 Health = Flag(section, "health"),
                 Progress = Flag(section, "progress"),
                 ClusterLog = Flag(section, "cluster_log"),
@@ -359,7 +359,7 @@ public static partial class ManifestReader
             return null;
         }
 
-        private ImmutableArray<string> Names(JsonElement section, string name)
+        private ImmutableArray<string> Names(JsonElement section, string name, string example)
         {
             if (!section.TryGetProperty(name, out var value))
             {
@@ -372,7 +372,7 @@ public static partial class ManifestReader
                 return [.. value.EnumerateArray().Select(item => item.GetString()!)];
             }
 
-            _problems.Add($"capabilities.{name}: must be a list of names, such as [\"osd_map\"] or [\"*\"]");
+            _problems.Add($"capabilities.{name}: must be a list such as [\"{example}\"] or [\"*\"]");
             return [];
         }
 
