@@ -10,6 +10,7 @@ using MgrPlatform.Modules.Data.Options;
 using MgrPlatform.Modules.Data.Settings;
 using MgrPlatform.Modules.Data.Storage;
 using MgrPlatform.Modules.Runs.Declarations;
+using MgrPlatform.Modules.Runs.Sandbox;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Sidecar;
@@ -202,7 +203,14 @@ internal sealed partial class LocalSettings : ICommandSender, IAsyncDisposable
             return value;
         }
 
-        var table = new OptionTable(key.Owner, HostOptions.ListedFor(Require(key.Owner)));
+        var module = Require(key.Owner);
+        var mayBeOwn = module.AreOptionsUnknown || module.Options.Any(option => option.Name == key.Name);
+        if (key.Name == OperatorSandbox.OptionName && OperatorSandbox.Parse(value).DescribeProblem(key.Owner, mayBeOwn) is { } problem)
+        {
+            throw new CommandException(Errno.Invalid, problem);
+        }
+
+        var table = new OptionTable(key.Owner, HostOptions.ListedFor(module));
         return table.Parse(key.Name.Split('/')[^1], value, out var error)?.Text ?? throw new CommandException(Errno.Invalid, error);
     }
 

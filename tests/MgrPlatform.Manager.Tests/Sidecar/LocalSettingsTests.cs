@@ -92,6 +92,27 @@ public sealed class LocalSettingsTests
         Assert.Equal(["clog mgr.y 1 cluster [WRN] backup failed", "clog mgr.y 2 audit [INF] retried"], entries);
     }
 
+    [Theory]
+    [InlineData("enabled", false, "expected 'on', 'off' or a JSON object")]
+    [InlineData("{network: 1}", false, "it is not JSON")]
+    [InlineData("on", false, "^$")]
+    [InlineData("staging", true, "^$")]
+    public async Task A_sidecar_refuses_an_invalid_sandbox_unless_it_may_be_the_modules_own_option(string value, bool isNew, string error)
+    {
+        var backend = new ManagerBackend(
+            new ClusterIdentity("y", Guid.Empty, "", "pacific"), new ClusterState(new RunningOptions()),
+            new DaemonStateIndex(new ServiceRegistry()), new ScriptedSender(), TimeProvider.System);
+        await using var settings = new LocalSettings(LocalStore.InMemory(), backend, NullLogger.Instance);
+        settings.Load(new SidecarOptions(null!, StoreDirectory: null));
+        backend.ReportModules([new ModuleReport("m", CanRun: true, "", [], []) { AreOptionsUnknown = isNew }]);
+        var command = new JsonObject { ["prefix"] = "config set", ["who"] = "mgr", ["name"] = "mgr/m/sandbox", ["value"] = value };
+
+        var result = await settings.SendAsync(new CommandTarget("mon", ""), command, default, Token);
+
+        Assert.Matches(error, result.Status);
+        Assert.Equal(result.IsSuccess ? value : null, backend.Options.GetValueOrDefault("mgr/m/sandbox"));
+    }
+
     [Fact]
     public async Task Changes_reach_the_backend_in_order_and_a_dump_has_only_the_length_of_a_binary_value()
     {

@@ -142,7 +142,7 @@ public sealed class InvalidOptionTests
 
         await first.Test.Backend.SetOptionAsync(key, value, Token);
 
-        await first.UntilHealthAsync(Check, $"does not work: the option {key} has an invalid value");
+        await first.UntilHealthAsync(Check, $"but cannot start again: the option {key} has an invalid value");
         await first.RefusesAsync("module reload hello", null, key);
         await first.RefusesAsync("module upgrade hello", first.Package("2.0.0", fields: fields), "nothing was changed");
         Assert.Equal("1.0.0", await first.AskAsync("hello"));
@@ -151,6 +151,26 @@ public sealed class InvalidOptionTests
         await second.RefusesAsync("module wait hello --seconds 0", null, $"'ceph config rm mgr {key}'");
         await second.Test.Backend.SetOptionAsync(key, null, Token);
         await second.AskAsync("module wait hello --seconds 0");
+    }
+
+    [Theory]
+    [InlineData("sandbox", "enabled", """ "sandbox": false """, "still runs, with its previous limits and without a sandbox")]
+    [InlineData("memory_mib", "2G", """ "sandbox": {} """, "still runs with its previous limits and sandbox")]
+    [InlineData("data_mib", "2G", "", "a whole number of MiB such as 2048")]
+    public async Task A_refused_reload_is_repeated_when_its_value_is_corrected(string option, string value, string fields, string warning)
+    {
+        var key = $"mgr/hello/{option}";
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0", fields: fields));
+        await host.Test.Backend.SetOptionAsync(key, value, Token);
+        await host.UntilHealthAsync(Check, warning);
+        await host.RefusesAsync("module reload hello", null, key);
+
+        await host.Test.Backend.SetOptionAsync(key, null, Token);
+
+        await Eventually.SeeAsync(
+            () => host.AskAsync("module info hello"), static info => $"{JsonNode.Parse(info)!["reload_problem"]}" == "", "it has reloaded",
+            Token);
     }
 
     [Fact]

@@ -80,7 +80,9 @@ internal sealed partial class EventForwarder(
                 continue;
             }
 
-            if (agent.State is ModuleState.Failed or ModuleState.Unsupported)
+            var reloadProblem = agent.Snapshot.ReloadProblem;
+            if (agent.State is ModuleState.Failed or ModuleState.Unsupported
+                || module.Any(key => reloadProblem.Contains($"the option {key} ", StringComparison.Ordinal)))
             {
                 agent.Post(new ModuleInput.Reload()); // The old value may have been the reason.
             }

@@ -134,7 +134,8 @@ public sealed class OptionTable
             return "one of " + string.Join(", ", option.EnumAllowed.Select(static word => word.Length == 0 ? "'' (empty)" : word));
         }
 
-        var text = OptionText.Describe(option.Type);
+        var isInMib = option.Type == "uint" && option.Name.EndsWith("_mib", StringComparison.Ordinal);
+        var text = isInMib ? "a whole number of MiB such as 2048" : OptionText.Describe(option.Type);
         var limits = (option.Min, option.Max) switch
         {
             ({ } min, { } max) => $", from {Text(min)} to {Text(max)}",

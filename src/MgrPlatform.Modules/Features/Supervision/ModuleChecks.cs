@@ -45,7 +45,7 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
         registry.AddCheck(new("MGR_MODULE_OPTION", "have an invalid option"), () =>
             from agent in modules.All
             where env.Backend.EnabledModules.Contains(agent.Name)
-            from problem in agent.DescribeInvalidOptions().Select(static text => $"does not work: {text}")
+            from problem in agent.DescribeInvalidOptions()
                 .Concat(agent.DescribeInvalidLogOptions().Select(static text => $"does not log as configured: {text}"))
             select $"Module '{agent.Name}' {problem}");
         registry.AddCheck(CheckKind.Limit, () => modules.All.SelectMany(OverLimits));

@@ -37,7 +37,7 @@ internal sealed partial class ModuleAgent
     public Plugin? DeclaredBy =>
         Loaded?.Plugin ?? (Plugin is { } found && Description?.Stamp == found.Stamp && !Declarations.Options.IsEmpty ? found : null);
 
-    /// <summary>A message with the remedy for each stored value that keeps the module from working.</summary>
+    /// <summary>For each stored value that the module cannot use, the effect and the remedy. Each follows the module's name.</summary>
     public IEnumerable<string> DescribeInvalidOptions()
     {
         if (DeclaredBy is not { } plugin || !HasOptionsIn(OptionsFor(plugin)))
@@ -49,7 +49,14 @@ internal sealed partial class ModuleAgent
         var own = !plugin.IsCephPlugin && Options is { } table
             ? InvalidOption.FindAll(table, Name, OptionsFor(plugin), _env.Backend.Identity.ManagerId)
             : [];
-        return own.Select(Describe).Concat(DescribeInvalidRestrictions(plugin, Declarations));
+        var effect = Current switch
+        {
+            null => "does not work",
+            { Runner.Confinement: null } => "still runs, with its previous limits and without a sandbox, but cannot start again",
+            _ => "still runs with its previous limits and sandbox, but cannot start again",
+        };
+        return own.Select(option => $"does not work: {Describe(option)}")
+            .Concat(DescribeInvalidRestrictions(plugin, Declarations).Select(problem => $"{effect}: {problem}"));
     }
 
     /// <inheritdoc cref="HostOptions.FindInvalidRestrictions"/>

@@ -53,7 +53,7 @@ internal sealed record Readiness(TimeSpan? ServingFor, string? Problem)
         };
         var isDown = snapshot.State is ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported;
         var invalid = problem is null ? agent.DescribeInvalidOptions().FirstOrDefault() : null;
-        return new Readiness(servingFor, invalid is null ? problem : agent.AdaptHints($"module '{module}' does not work: {invalid}"))
+        return new Readiness(servingFor, invalid is null ? problem : agent.AdaptHints($"module '{module}' {invalid}"))
         {
             HasInvalidOption = invalid is not null,
             HasFailed = !snapshot.IsLoading && (isDown || snapshot.ReloadProblem.Length > 0),
