@@ -7,6 +7,7 @@ using MgrPlatform.Modules.Control.Lifecycle.Calls;
 using MgrPlatform.Modules.Control.Lifecycle.Machine;
 using MgrPlatform.Modules.Tests.Lifecycle;
 using MgrPlatform.Modules.Tests.Services;
+using MgrPlatform.TestKit;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Tests.Routes;
@@ -242,6 +243,20 @@ public sealed class MountTests : IAsyncLifetime
         Assert.Equal(-Errno.TryAgain, error.Errno);
         Assert.Contains("its mounted application did not start within 30 s", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(runner.Calls, static call => call.Method == "route");
+    }
+
+    [Fact]
+    public async Task The_time_for_a_start_can_end_while_the_host_is_still_sending_its_request()
+    {
+        _onStart = _ => _host.Time.Advance(TimeSpan.FromSeconds(30));
+        var old = (FakeRunner)_shop.Current!.Runner;
+        Assert.Null(await _shop.ReloadAsync(Token));
+
+        old.Kill("it has exited");
+
+        await Eventually.SeeAsync(
+            () => _shop.Snapshot.Reason, static reason => reason.Contains("did not start within 30 s", StringComparison.Ordinal),
+            "the module has failed", Token);
     }
 
     [Fact]

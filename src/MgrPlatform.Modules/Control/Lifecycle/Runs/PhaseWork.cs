@@ -125,7 +125,8 @@ internal sealed class PhaseWork(ModuleAgent agent, AgentFactory shared)
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
-            if (run.Phase == RunPhase.Starting)
+            // The loop sets the phase only after this work has reached its first wait, and the time can be over by then.
+            if (run.Phase <= RunPhase.Starting)
             {
                 await run.LogStacksBeforeKillAsync("its mounted application did not start");
                 agent.Fault(
