@@ -13,6 +13,7 @@ tar -xf /packages/mgrp-*-linux-x64.tar.gz -C /opt
 mgrp=$(echo /opt/mgrp-*/mgrp)
 ceph() { timeout 120 "$mgrp" ceph "$@"; }
 image_of() { ceph orch ps --refresh -f json | jq -r --arg name "$1" '.[] | select(.daemon_name == $name) | .container_image_name'; }
+running_managers() { ceph orch ps --refresh -f json | jq 'map(select(.daemon_type == "mgr" and .status_desc == "running")) | length'; }
 standby() { ceph mgr dump -f json | jq -er '.standbys[0].name'; }
 
 # switch NAME ceph|mgrp
@@ -94,6 +95,7 @@ if [ "$1" = mgrp ]; then
 fi
 
 step "an upgrade, in which cephadm also rotates the keys of managers and monitors"
+soon says '^2$' running_managers # cephadm decides from its cache, which it may have filled during the restart.
 ceph orch upgrade start --image localhost/mgrp:20
 patience=600 soon says '"in_progress": false|no upgrades in progress|UPGRADE_' ceph orch upgrade status
 says '"in_progress": false|no upgrades in progress' ceph orch upgrade status
