@@ -18,6 +18,9 @@ from .results import Reply, Results, Wrong
 
 # As in ceph-csi, many workers share a connection.
 _CALLERS_PER_CONNECTION = 50
+# librados mistakes a very quick reply to a keepalive for a timeout, also with ceph-mon. It then reconnects and resends its commands,
+# and on a busy machine that happens more often than ceph-mgr can complete the slow ones.
+_CLIENT_OPTIONS = {"mon_client_ping_timeout": "0"}
 _LOGGED_SECONDS = 3
 _ERROR_LENGTH = 400
 
@@ -31,7 +34,7 @@ class Session:
         self.site = manager.site
         self.results = results
         self.sent: set[str] = set()
-        self._connections = [self.site.connect() for _ in range(-(-self.site.size.callers // _CALLERS_PER_CONNECTION))]
+        self._connections = [self.site.connect(**_CLIENT_OPTIONS) for _ in range(-(-self.site.size.callers // _CALLERS_PER_CONNECTION))]
         # The cluster log also has the health checks that clear before their step ends.
         self.warnings: list[str] = []
         self._connections[0].monitor_log("warn", lambda *entry: self.warnings.append(entry[-1].decode(errors="replace")), None)
